@@ -17,7 +17,7 @@ from clusterspec.kube.objects import Objects, kind_of
 
 
 def moment(stamp: object) -> datetime | None:
-    """Return a time of Kubernetes; None for anything else."""
+    """Parse a Kubernetes timestamp; return None for any other value."""
     try:
         found = datetime.fromisoformat(str(stamp))
     except ValueError:
@@ -34,10 +34,10 @@ def last_seen(event: JsonObject) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Log:
-    """The last lines of a container.
+    """The tail of a container's log.
 
-    previous: of its run before the present one. errors: a `loglines.excerpt`, if it is ready or has succeeded.
-    ends_in_error: it has logged nothing but requests since the last of these.
+    previous: the log is from the previous run. errors: an excerpt of the error lines, if the container is ready or
+    has succeeded. ends_in_error: only request lines follow the last error.
     """
 
     pod: Ref
@@ -50,9 +50,9 @@ class Log:
 
 @dataclass(frozen=True, slots=True)
 class UnreadLog:
-    """The log of a container that a rule would have read.
+    """A container log that a rule needed but that could not be read.
 
-    why: a short phrase, the same for the same cause (`log_sources.Why`). detail: the API's own words, if any.
+    why: a short phrase, the same for the same cause (`log_sources.Why`). detail: the API's error message, if any.
     """
 
     pod: Ref
@@ -62,15 +62,15 @@ class UnreadLog:
 
 
 class Snapshot(Objects):
-    """Objects without their values. It redacts nothing itself: `take`, `load` and `of_objects` make one.
+    """A cluster's scrubbed objects. Create one with `take`, `load` or `of_objects`, which do the redaction.
 
     Attributes:
-        logs: the ends of those of failing containers, and a few lines of others.
-        unread_logs: those that were refused, beyond a limit, switched off, or not in the file.
+        logs: the log tails of failing containers, and a few lines of others.
+        unread_logs: logs that were denied, over a limit, disabled, or not in the file.
         clock_inferred: `taken` is only the latest time in a file, so the newest objects may be older than they seem.
-        left_out: the files, logs and objects of a recording that are not in it.
+        left_out: the files, logs and objects of a recording that were skipped.
         incomplete: why a recording may have lost objects: "it ends early"; "" if nothing shows that.
-        expectations: what the owner says of the cluster; it is not saved with the snapshot.
+        expectations: the user's settings for the cluster; they are not saved with the snapshot.
 
     """
 
@@ -106,13 +106,13 @@ class Snapshot(Objects):
         self._about[Ref(kind, within, str(about.get("name")))].append(item)
 
     def expecting(self, expectations: Expectations) -> Snapshot:
-        """Return the same objects, to be judged by what their owner says."""
+        """Return a copy of the snapshot that is evaluated with these expectations."""
         other = copy.copy(self)
         other.expectations, other._derived = expectations, {}  # noqa: SLF001
         return other
 
     def events(self, ref: Ref, *reasons: str) -> Sequence[JsonObject]:
-        """Return the warnings about an object, the latest first; reasons: only with one of these."""
+        """Return an object's warning Events, latest first, optionally filtered by reason."""
         # An earlier object of this name has another UID. The kubelet gives a node's name as its UID.
         uid = part(self.get(ref), "metadata").get("uid")
         own = (

@@ -1,4 +1,4 @@
-"""What the loss of all nodes with one value of a label takes along: a zone, a site, a hypervisor."""
+"""Simulate the loss of a failure domain: all nodes with one label value, such as a zone or hypervisor."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ from clusterspec.text import listed
 
 STOPS_WITH_DOMAIN = Rule(
     "StopsWithDomain",
-    summary="A workload or the control plane stays down without one of the places in `cluster.failure_domains`.",
-    remediation="Give it a replica, or a node that accepts it, in another place.",
+    summary="A workload or the control plane would not survive the loss of one failure domain (`cluster.failure_domains`).",
+    remediation="Add a replica, or a node that can run the workload, in another failure domain.",
     failing="The only pod of a Deployment has its volume on a node of the zone `home`.",
     harmless="Its pod has no volume, and the zone `cloud` has room for it.",
     check="spreading",
@@ -34,9 +34,9 @@ STOPS_WITH_DOMAIN = Rule(
 )
 DATA_IN_ONE_DOMAIN = Rule(
     "DataInOneDomain",
-    summary="A claim or a database is stored only in one of those places, and has no backup elsewhere.",
-    remediation="Back it up to another place, or give it a replica there.",
-    failing="A claim is a folder of a node in `home`, and its backup is on another node in `home`.",
+    summary="A PVC or database is stored in only one failure domain and has no backup elsewhere.",
+    remediation="Add a backup or a replica in another failure domain.",
+    failing="A PVC is a directory on a node in `home`, and its backup is on another node in `home`.",
     harmless="Its backup goes to a repository outside the cluster.",
     check="spreading",
     needs=("Node", "PersistentVolume", "PersistentVolumeClaim"),
@@ -45,16 +45,16 @@ DATA_IN_ONE_DOMAIN = Rule(
 
 _SMALLEST_QUORUM = 3
 _NOT_MOVED = frozenset({"DaemonSet", "Job", "CronJob", "Pod"})
-_MAY_BE_SHARED = "it is a folder of the node of its pod, and only a share that is mounted there would be left"
+_MAY_BE_SHARED = "it is a hostPath on its pod's node, and would survive only if that path is a network share"
 
 
 @dataclass(frozen=True, slots=True)
 class GoneData:
-    """A claim or a database that is only there.
+    """A PVC or database that is stored only in the lost failure domain.
 
-    backup: the last success of one that is not known to be there too; "" if there is none.
-    has_peers: its StatefulSet has other claims elsewhere, which may be replicas.
-    doubt: why it is not known whether a copy is left; "" if that is known.
+    backup: the time of the last successful backup not known to be in that domain; "" if there is none. has_peers: its
+    StatefulSet has PVCs elsewhere, which may be replicas. doubt: why it is unknown whether a copy survives; "" if
+    that is known.
     """
 
     ref: Ref
@@ -69,11 +69,11 @@ class Loss:
 
     Attributes:
         domain: "topology.kubernetes.io/zone=home".
-        nodes: their names.
-        control_plane: why it stops; "" if it keeps its majority, or is not on the nodes.
+        nodes: the names of the lost nodes.
+        control_plane: why the control plane stops; "" if it keeps quorum or runs elsewhere.
         stopped: the workloads that stay down, each with the reason.
-        moved: those that have all their pods there, and could start elsewhere.
-        data: what is stored only there.
+        moved: the workloads that lose all their pods but could start elsewhere.
+        data: the PVCs and databases stored only in this domain.
 
     """
 
@@ -95,7 +95,7 @@ def domains(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]:
 
 
 def loss(snapshot: Snapshot, label: str, value: str) -> Loss:
-    """Return what the loss of these nodes takes along. What a stopped workload causes in others is not followed."""
+    """Return the direct effects of losing the nodes with a label value. Knock-on failures are ignored."""
     lost = set(domains(snapshot, label)[value])
     gone = {claim for claim in snapshot.of("PersistentVolumeClaim") if _is_only_on(snapshot, claim, lost)}
     rest = (
@@ -118,7 +118,7 @@ def loss(snapshot: Snapshot, label: str, value: str) -> Loss:
         if not left:
             stopped[workload] = obstacles[0]
         elif workload.kind == "StatefulSet" and len(ready) >= _SMALLEST_QUORUM and left <= len(ready) // 2:
-            stopped[workload] = f"{left} of its {len(ready)} pods remain, which are no majority"
+            stopped[workload] = f"{left} of its {len(ready)} pods remain, which is not a majority"
         elif len(hit) == len(ready):
             moved.append(workload)
     return Loss(
@@ -144,7 +144,7 @@ def _stored_there(snapshot: Snapshot, nodes: set[Ref], gone: set[Ref]) -> Iterat
 
 
 def _is_folder_of(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
-    """A hostPath need not name its node. Its data is where its pods run."""
+    """Whether a PVC is a hostPath without node affinity whose pods all run on these nodes."""
     spec = part(snapshot.get(volume_of(snapshot, claim)), "spec")
     pods = snapshot.derived(Users).pods.get(claim, ())
     used = {node for pod in pods if (node := node_of(snapshot.get(pod))).name}
@@ -164,7 +164,7 @@ def _gone_claims(workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> list[
 
 
 def _obstacle(cluster: Cluster, workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> str:
-    """Return why the successor of a pod could not start; "" after placing it."""
+    """Try to schedule a pod's replacement. Return why it could not start, or "" on success."""
     if claims := _gone_claims(workload, pod, gone):
         return f"its volume {claims[0].name} is there"
     successor = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
@@ -181,7 +181,7 @@ def _control_plane(snapshot: Snapshot, lost: Collection[Ref]) -> str:
 
 
 def _gone_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
-    """gone: the nodes, and the claims that are only there."""
+    """Determine which copies of lost data survive. `gone` holds the lost nodes and their PVCs."""
     left: list[tuple[str, str]] = []
     for backup, copied in stored.whole_copies:
         store = stores.of(snapshot, backup, copied)
@@ -208,12 +208,12 @@ def _doubt_about(store: stores.Store, plan: Ref) -> str:
     if store.is_in_cluster or store.is_elsewhere:
         return ""
     return (
-        f"the objects do not show where it is; give {plan} the annotation {stores.DECLARATION} with its URL"
+        f"its location is unknown; set the annotation {stores.DECLARATION} on {plan} to its URL"
     )
 
 
 def _may_be_elsewhere(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> str:
-    """Return why data without a whole copy may have one that is left. One that would be gone anyway does not matter."""
+    """Return why data without a confirmed full backup may still have one outside the lost domain."""
     doubts = [stored.doubt] if all(copied.doubt != stored.doubt for copied in stored.copies.values()) else []
     for backup in stored.backups:
         if (copied := stored.copies.get(backup.plan)) and copied.doubt and not copied.part:
@@ -227,7 +227,7 @@ def _is_left(store: stores.Store, gone: set[Ref]) -> bool:
 
 
 def lost_with_one_domain(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield what does not survive the loss of one value of each label in `Expectations.failure_domains`."""
+    """Report workloads and data that would not survive losing one of `Expectations.failure_domains`."""
     for label in snapshot.expectations.failure_domains:
         by_value = domains(snapshot, label)
         if len(by_value) <= 1 and snapshot.of("Node"):
@@ -250,7 +250,7 @@ def _of_loss(found: Loss) -> Iterator[Finding]:
             STOPS_WITH_DOMAIN,
             Ref("Node", "", found.nodes[0]),
             f"without {found.domain} etcd has no majority, and no pod moves: {found.control_plane}",
-            remediation="Spread the control-plane nodes over three such places.",
+            remediation="Spread the control-plane nodes over three failure domains.",
         )
     for workload, why in found.stopped.items():
         yield Finding.of(STOPS_WITH_DOMAIN, workload, f"it stops without {found.domain}: {why}")

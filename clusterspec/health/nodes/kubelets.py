@@ -1,4 +1,4 @@
-"""Nodes from which the API server gets no log. Then `kubectl exec` and `port-forward` fail there too."""
+"""Find nodes from which the API server cannot fetch logs. `kubectl exec` and `port-forward` fail too."""
 
 from __future__ import annotations
 
@@ -16,18 +16,18 @@ from clusterspec.kube.conditions import condition
 
 KUBELET_REFUSES = Rule(
     "KubeletRefuses",
-    summary="The API server gets no log from a node: the kubelet answers 401 or 403, or a certificate is rejected.",
-    remediation="Check the kubelet's serving certificate, and the API server's client certificate and its rights.",
-    failing="Every request for a log on a node ends with `x509: certificate has expired`.",
-    harmless="The API server itself refuses the user `pods/log`.",
+    summary="The API server cannot fetch logs from a node: the kubelet returns 401 or 403, or a certificate is rejected.",
+    remediation="Check the kubelet's serving certificate, and the API server's client certificate and its permissions.",
+    failing="Every log request to a node fails with `x509: certificate has expired`.",
+    harmless="The API server itself denies the user access to `pods/log`.",
     check="conditions",
     needs=("Node", LOGS),
 )
 KUBELET_UNREACHABLE = Rule(
     "KubeletUnreachable",
-    summary="A node is Ready, but the API server does not reach its kubelet, and so gets no log from it.",
-    remediation="Check the way from the API server to the node's address and the kubelet's port.",
-    failing="Every request for a log on a node ends with `dial tcp 192.0.2.10:10250: i/o timeout`.",
+    summary="A node is Ready, but the API server cannot reach its kubelet to fetch logs.",
+    remediation="Check the network path from the API server to the node's address and the kubelet's port.",
+    failing="Every log request to a node fails with `dial tcp 192.0.2.10:10250: i/o timeout`.",
     harmless="One request fails, and the node serves the other logs.",
     check="conditions",
     level="warning",
@@ -36,16 +36,16 @@ KUBELET_UNREACHABLE = Rule(
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the nodes that are Ready, and whose kubelet has served none of the logs that it was asked for."""
+    """Report Ready nodes whose kubelet served none of the requested logs."""
     for log in snapshot.unread_logs:
         node = Ref("Node", "", table(snapshot.get(log.pod), "spec").get("nodeName") or "")
         if condition(snapshot.get(node), "Ready").get("status") != "True":
             continue
         answer = Evidence(f"request for the log of {log.pod}", line(log.detail))
         if log.why == Why.KUBELET_REFUSES:
-            message = f"its kubelet and the API server do not accept each other: {answer.text}"
+            message = f"authentication or authorization between the API server and its kubelet fails: {answer.text}"
             yield Finding.of(KUBELET_REFUSES, node, message, answer, aside=True)
         # A node that has just left is still Ready.
         elif log.why == Why.KUBELET_UNREACHABLE and not may_be_away(snapshot, node):
-            message = f"it is Ready, but the API server does not reach its kubelet: {answer.text}"
+            message = f"it is Ready, but the API server cannot reach its kubelet: {answer.text}"
             yield Finding.of(KUBELET_UNREACHABLE, node, message, answer, aside=True)

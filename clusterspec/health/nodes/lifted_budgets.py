@@ -1,6 +1,6 @@
-"""When an operator would not get its PodDisruptionBudget out of the way of a drain.
+"""Predict when an operator would fail to release its PodDisruptionBudget during a drain.
 
-The budgets are the transient ones of ``operators.toml``. Sources:
+This covers the PodDisruptionBudgets marked transient in ``operators.toml``. Sources:
 longhorn/longhorn-manager, controller/{instance_manager,node}_controller.go and types/setting.go, 5ddaa369;
 cloudnative-pg/cloudnative-pg, internal/controller/replicas.go, a95a534d.
 """
@@ -25,7 +25,7 @@ _ALLOWS_ALL, _ALLOWS_STOPPED = "always-allow", "allow-if-replica-is-stopped"
 
 
 class Obstacle(NamedTuple):
-    """Why a budget would stay, what to do, and the object that it is about."""
+    """The reason a PodDisruptionBudget would keep blocking, the remediation, and the object concerned."""
 
     why: str
     remediation: str
@@ -33,7 +33,7 @@ class Obstacle(NamedTuple):
 
 
 def obstacles(snapshot: Snapshot, budget: Ref) -> Iterator[Obstacle]:
-    """Yield what keeps the operator of a transient budget from lifting it."""
+    """Yield the reasons why an operator could not release its transient PodDisruptionBudget."""
     above = owner(snapshot, budget)
     if node := _node_of_manager(snapshot.get(budget)):
         yield from _of_longhorn(snapshot, budget, node)
@@ -47,7 +47,7 @@ def _is_open(snapshot: Snapshot, node: Ref) -> bool:
 
 def _stopped(pods: dict[Ref, JsonObject], program: str) -> Iterator[Obstacle]:
     if pods and not any(map(is_ready, pods.values())):
-        yield Obstacle(f"{program}, which lifts it, is not ready", f"Get {program} ready.", next(iter(pods)))
+        yield Obstacle(f"{program}, which must release it, is not ready", f"Get {program} ready.", next(iter(pods)))
 
 
 def _is_operator(pod: JsonObject) -> bool:
@@ -55,15 +55,18 @@ def _is_operator(pod: JsonObject) -> bool:
 
 
 def _of_primary(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacle]:
-    """It switches over to a ready replica on another node, once all instances are ready or one has failed."""
+    """Yield the obstacles to a CloudNativePG switchover.
+
+    The operator switches to a ready replica on another node once all instances are ready or one has failed.
+    """
     pods = {ref: pod for ref, pod in snapshot.of("Pod").items() if is_alive(pod)}
     operator = {ref: pod for ref, pod in pods.items() if _is_operator(pod)}
     yield from _stopped(operator, "the operator")
     for ref, item in snapshot.of("Deployment").items() if not operator else ():
         if _is_operator(template(item)) and snapshot.knows("Pod", ref.namespace):
-            yield Obstacle("the operator, which lifts it, has no pod", "Start the operator.", ref)
+            yield Obstacle("the operator, which must release it, has no pod", "Start the operator.", ref)
     if table(snapshot.get(cluster), "metadata", "annotations").get(_RECONCILIATION) == "disabled":
-        why = f"the operator leaves {cluster} alone, so it does not switch over"
+        why = f"reconciliation of {cluster} is disabled, so it does not switch over"
         yield Obstacle(why, f"Remove its annotation {_RECONCILIATION}.", cluster)
     roles = {
         ref: labels(pod).get("cnpg.io/instanceRole")
@@ -91,7 +94,10 @@ def _of_primary(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacle]:
 
 
 def _could_run_beyond(snapshot: Snapshot, pod: Ref, taken: set[Ref]) -> bool:
-    """A drain evicts a replica from the primary's node, and the operator waits for it to come back elsewhere."""
+    """Whether a replica runs, or could run, on a schedulable node other than the primary's.
+
+    A drain evicts a replica from the primary's node, and the operator waits for it to return elsewhere.
+    """
     node, spec = node_fit.node_of(snapshot.get(pod)), table(snapshot.get(pod), "spec")
     nodes = node_fit.eligible(snapshot, pod.namespace, spec) if node in taken else [node]
     return any(other not in taken and _is_open(snapshot, other) for other in nodes)
@@ -102,13 +108,16 @@ def _node_of_manager(budget: JsonObject) -> str:
 
 
 def _of_kind(snapshot: Snapshot, kind: str, namespace: str) -> dict[Ref, JsonObject]:
-    """Another product may have the plain name of the kind."""
+    """Return Longhorn's objects of a kind. Another product may define a kind with the same name."""
     every = {**snapshot.of(kind, namespace), **snapshot.of(f"{kind}.{_LONGHORN}", namespace)}
     return {ref: item for ref, item in every.items() if group_kind(item) == (_LONGHORN, kind)}
 
 
 def _of_longhorn(snapshot: Snapshot, budget: Ref, node: str) -> Iterator[Obstacle]:
-    """It deletes the budget once no volume is attached to the node, and its policy finds each replica dispensable."""
+    """Yield the reasons why Longhorn would keep a node's PodDisruptionBudget.
+
+    Longhorn deletes it once no volume is attached to the node and the drain policy allows losing each replica there.
+    """
     namespace, here = budget.namespace, Ref("Node", "", node)
     on_node = {
         ref: pod for ref, pod in snapshot.of("Pod").items() if node_fit.node_of(pod) == here and is_alive(pod)
@@ -140,7 +149,7 @@ def _of_longhorn(snapshot: Snapshot, budget: Ref, node: str) -> Iterator[Obstacl
         status = table(volume, "status")
         is_last = _has_the_last(replicas[ref.name], node, others)
         if not replicas[ref.name]:
-            # Its only replica is not listed. Whichever node has it, that one cannot be drained.
+            # The volume's only replica is not in the snapshot. Whichever node holds it cannot be drained.
             is_last = spec.get("numberOfReplicas") == 1 and node == (
                 status.get("currentNodeID") or min(guarded)
             )
@@ -171,11 +180,14 @@ def _has_the_last(replicas: list[JsonObject], node: str, others: set[str]) -> bo
 def _attached_for_good(
     snapshot: Snapshot, pods: dict[Ref, JsonObject], volumes: set[str]
 ) -> Iterator[Obstacle]:
-    """A drain leaves the pods of DaemonSets. A shared volume is attached to the node of its own server."""
+    """Yield an obstacle for each volume that stays attached because a drain skips DaemonSet pods.
+
+    ReadWriteMany volumes are exempt: they are attached to the node of their share manager.
+    """
     for ref, pod in pods.items():
         if (owner(snapshot, ref) or ref).kind == "DaemonSet":
             for claim in node_fit.claims_of(ref.namespace, table(pod, "spec")):
                 is_shared = "ReadWriteMany" in (table(snapshot.get(claim), "spec").get("accessModes") or ())
                 if node_fit.volume_of(snapshot, claim).name in volumes and not is_shared:
-                    why = f"{ref}, which a drain leaves, keeps the volume of {claim} attached"
+                    why = f"{ref}, which a drain does not evict, keeps the volume of {claim} attached"
                     yield Obstacle(why, "Stop that pod before the drain.", ref)

@@ -1,4 +1,4 @@
-"""Containers that ended together when their node ran out of memory have one cause, which is that node."""
+"""Attribute simultaneous container terminations to a node that ran out of memory."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ from clusterspec.text import counted
 
 NODE_STARVED = Rule(
     "NodeStarved",
-    summary="A node ran out of memory, and containers of three or more workloads ended within ten minutes of that.",
+    summary="A node ran out of memory, and containers of three or more workloads terminated within ten minutes.",
     remediation="See which of its pods use more memory than they request: `kubectl describe`",
-    failing="A container without a limit was OOMKilled, and two others were killed for their probes.",
-    harmless="The three ended together a day ago, and have run since.",
+    failing="A container without a limit was OOMKilled, and two others were killed after failing their probes.",
+    harmless="Three containers terminated together a day ago and have run since.",
     check="workloads",
     needs=("Pod",),
 )
@@ -40,7 +40,7 @@ _NODE_EVENTS = ("SystemOOM", "EvictionThresholdMet")
 
 @dataclass(frozen=True, slots=True)
 class _Sign:
-    """That a node lacked memory, from `oldest` to `newest` seconds ago."""
+    """Evidence that a node lacked memory from `oldest` to `newest` seconds ago."""
 
     quote: Evidence
     oldest: float
@@ -51,7 +51,7 @@ class _Sign:
 
 
 def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield these findings, those of a starved node's containers with the node as their cause, and that cause."""
+    """Yield the findings, adding an out-of-memory node as the cause of its containers' failures."""
     failing = {pod for finding in found if _is_an_end(finding) for pod in finding.related}
     ended = _ended_by_node(snapshot, {node_of(snapshot.get(pod)) for pod in failing})
     starved: dict[Ref, Ref] = {}
@@ -88,7 +88,7 @@ def _ended_by_node(snapshot: Snapshot, nodes: set[Ref]) -> dict[Ref, list[Contai
 
 
 def _may_be_a_victim(container: Container) -> bool:
-    """Whether it was killed or has timed out, and shows no reason of its own."""
+    """Whether a container was killed or timed out with no sign of a fault of its own."""
     ended = container.ended
     if ended.get("reason") == "OOMKilled":
         return not restarts.memory_limit(container.pod, container.spec)
@@ -119,7 +119,10 @@ def _signs(snapshot: Snapshot, node: Ref, victims: Sequence[Container]) -> Itera
 
 
 def _is_over(snapshot: Snapshot, node: Ref) -> bool:
-    """Whether a node has had memory pressure: at its start, or its return, that condition changes along with Ready."""
+    """Whether a node had memory pressure that has ended.
+
+    MemoryPressure also changes together with Ready when a node starts or returns; such changes are ignored.
+    """
     item = snapshot.get(node)
     changed = condition(item, "MemoryPressure").get("lastTransitionTime")
     others = (condition(item, name).get("lastTransitionTime") for name in ("Ready", "PIDPressure"))
@@ -130,7 +133,7 @@ def _finding(node: Ref, sign: _Sign, victims: Sequence[Container]) -> Finding:
     times = sorted(str(container.ended["finishedAt"]) for container in victims)
     workloads = dict.fromkeys(container.workload for container in victims)
     unrequested = sum(not part(one.spec, "resources", "requests").get("memory") for one in victims)
-    message = f"it ran out of memory, and {counted(len(victims), 'container')} ended between {times[0]} and {times[-1]}"
+    message = f"it ran out of memory, and {counted(len(victims), 'container')} terminated between {times[0]} and {times[-1]}"
     return Finding.of(
         NODE_STARVED,
         node,

@@ -1,7 +1,7 @@
-"""What makes it unsafe to drain and restart the next node, whichever that is.
+"""Check whether it is safe to drain and restart any one node.
 
-A workload that is down already loses nothing by a drain, so only what works now is judged. What passes by itself, such
-as a running backup, counts only when a node is about to be taken (`Expectations.before_drain`).
+Only working workloads are checked, because a drain cannot hurt one that is already down. Transient states, such as a
+running backup, count only right before a drain (`Expectations.before_drain`).
 """
 
 from __future__ import annotations
@@ -44,16 +44,16 @@ from clusterspec.kube.conditions import condition
 
 SYSTEM_POD_NOT_READY = Rule(
     "SystemPodNotReady",
-    summary="Before a drain: a static pod of a node, such as etcd, or one of a critical DaemonSet is not ready.",
-    remediation=f"Wait for it, or find out what it lacks: {DESCRIBE}",
-    failing="The node that was upgraded last is Ready, and its member of etcd is not.",
+    summary="Before a drain: a static pod, such as etcd, or a critical DaemonSet pod is not ready.",
+    remediation=f"Wait for the pod, or find out why it is not ready: {DESCRIBE}",
+    failing="The node that was upgraded last is Ready, but its etcd member is not.",
     harmless="The pod of an ordinary DaemonSet is not ready.",
     check="in-service",
     needs=("Node", "Pod"),
 )
 LAST_REPLICA = Rule(
     "LastReplica",
-    summary="Before a drain: a workload lacks ready pods, and one node has all others or their majority.",
+    summary="Before a drain: a workload is degraded, and draining one node would cost it its last ready pods or its quorum.",
     remediation="Get all its pods ready first.",
     failing="Two of the three pods of a StatefulSet are ready.",
     harmless="None of its pods is ready, so a drain changes nothing.",
@@ -62,10 +62,10 @@ LAST_REPLICA = Rule(
 )
 BACKUP_RUNNING = Rule(
     "BackupRunning",
-    summary="Before a drain: a backup is in progress, and would be broken off.",
-    remediation="Wait until it has ended.",
-    failing="A Backup of Velero is in progress, and a node is about to be taken.",
-    harmless="It is in progress during an ordinary night.",
+    summary="Before a drain: a backup is in progress and would be interrupted.",
+    remediation="Wait for the backup to finish.",
+    failing="A Velero Backup is in progress, and a node is about to be drained.",
+    harmless="A backup is in progress during an ordinary nightly run.",
     check="running-backups",
 )
 VERSION_SKEW = Rule(
@@ -81,7 +81,7 @@ VERSION_SKEW = Rule(
 
 _SMALLEST_QUORUM = 3
 _OLDEST_KUBELET_MINORS = 3
-"""By so many minor versions a kubelet may be older than an API server: kubernetes.io/releases/version-skew-policy."""
+"""Minor versions by which a kubelet may lag the API server: kubernetes.io/releases/version-skew-policy."""
 # v1.34.3+k3s1; registry.k8s.io/kube-apiserver:v1.34.3@sha256:…
 _MINOR = re.compile(r"(?:^|:)v1\.(\d+)\.")
 _NEEDED_AT_START = frozenset({"ConfigMap", "Secret", "ServiceAccount", "PriorityClass", "RuntimeClass"})
@@ -92,12 +92,12 @@ def _present_nodes(snapshot: Snapshot) -> list[Ref]:
 
 
 def nodes_out_of_service(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the nodes that could not take over: unhealthy, cordoned, or without a part of their own."""
+    """Report nodes that could not take over pods: unhealthy, cordoned, or with an unready system pod."""
     for node in _present_nodes(snapshot):
         item = snapshot.get(node)
         ready = condition(item, "Ready")
         if ready.get("status") != "True":
-            # Within its grace too: a node that has just restarted is not back yet.
+            # No grace period applies: a node that has just restarted is not back in service yet.
             yield Finding.of(
                 NODE_UNHEALTHY, node, "it is not Ready", of_condition(node, ready), reason="NotReady"
             )
@@ -110,7 +110,7 @@ def nodes_out_of_service(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _system_pods_not_ready(snapshot: Snapshot) -> Iterator[Finding]:
-    """Static pods are etcd and the control plane; the critical DaemonSets are those of the network and the storage."""
+    """Report unready static pods (etcd, control plane) and critical DaemonSet pods (network, storage)."""
     present = set(_present_nodes(snapshot))
     for ref, pod in snapshot.of("Pod").items():
         above, node = owner(snapshot, ref), node_of(pod)
@@ -123,7 +123,7 @@ def _system_pods_not_ready(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def evictions_unsafe(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the budgets that would stop a drain, and the workloads whose last replicas it would take."""
+    """Report PodDisruptionBudgets that would block a drain, and workloads that would lose their last pods."""
     yield from disruption_budgets.blocked(snapshot)
     yield from (finding for finding in findings(snapshot) if finding.rule is BUDGETS_OVERLAP)
     if snapshot.expectations.before_drain:
@@ -146,12 +146,12 @@ def _last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
         )
         if not left or (has_quorum and left <= wanted // 2):
             effect = "its majority" if left else "all of them"
-            message = f"only {ready.total()} of its {wanted} pods are ready, and the node {node} would take {effect}"
+            message = f"only {ready.total()} of its {wanted} pods are ready, and draining node {node} would remove {effect}"
             yield Finding.of(LAST_REPLICA, workload, message, because=(workload,))
 
 
 def would_not_come_back(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield why a pod that works would not start again: no node, no room, or an object that is gone."""
+    """Report running pods that could not restart: no eligible node, no capacity, or a missing object."""
 
     def works(workload: Ref) -> bool:
         is_lasting = workload.kind in {"Deployment", "StatefulSet", "DaemonSet"} and not is_scratch(
@@ -171,9 +171,9 @@ def would_not_come_back(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def running_backups(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the runs that a drain would break off. It is no use to wait for one that hangs."""
+    """Report backup runs that a drain would interrupt. Hung runs are skipped, as waiting would not help."""
     for backup in plans.backups(snapshot) if snapshot.expectations.before_drain else ():
-        # A snapshot is taken by the storage, and a sync without a trigger never rests.
+        # The storage system takes snapshots itself, and a sync without a trigger is always running.
         if (
             backup.is_suspended
             or backup.schedules == (plans.CONTINUOUSLY,)

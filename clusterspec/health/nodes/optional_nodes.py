@@ -1,4 +1,4 @@
-"""The nodes that may be away, such as laptops: their absence is no finding."""
+"""Optional nodes, such as laptops, which may be offline without causing a finding."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def validate(selector: str) -> str:
 
 
 def is_optional(selectors: Iterable[str], name: str, node: JsonObject) -> bool:
-    """Whether one of the selectors matches a node. node: its object; empty if the cluster has none."""
+    """Whether any selector matches a node. `node` is the Node object, or empty if it does not exist."""
     return any(_matches(selector, name, node) for selector in selectors)
 
 
@@ -49,7 +49,7 @@ def _matches(selector: str, name: str, node: JsonObject) -> bool:
 
 
 def may_be_away(snapshot: Snapshot, node: Ref | str) -> bool:
-    """Whether the owner has declared a node optional. node: it, or its name, as in a pod's ``nodeName``."""
+    """Whether a node, given by reference or name, is configured as optional."""
     ref = _ref(node)
     return bool(ref.name) and is_optional(snapshot.expectations.optional_nodes, ref.name, snapshot.get(ref))
 
@@ -65,11 +65,11 @@ def is_away(snapshot: Snapshot, node: Ref | str) -> bool:
 
 
 def advice(snapshot: Snapshot, node: Ref, otherwise: str) -> str:
-    """Return the remediation for an unhealthy node. A worker that has fallen silent may be switched off on purpose."""
+    """Return the remediation for an unhealthy node. An unresponsive worker may be off on purpose."""
     item = snapshot.get(node)
     if condition(item, "Ready").get("status") != "Unknown" or is_control_plane(item):
         return otherwise
-    return f"If it may be away, as a laptop, name it in optional_nodes. If not, {otherwise[0].lower()}{otherwise[1:]}"
+    return f"If the node is allowed to be offline, add it to optional_nodes. If not, {otherwise[0].lower()}{otherwise[1:]}"
 
 
 def _ref(node: Ref | str) -> Ref:

@@ -1,4 +1,4 @@
-"""Which nodes belong to the control plane, and the advice about a node that takes no pods."""
+"""Identify control-plane nodes, and advise on nodes that accept no pods."""
 
 from __future__ import annotations
 
@@ -21,24 +21,24 @@ _HINTED = re.compile(
     rf"(?i)(?:[\w.-]*(?:kubernetes|k8s)\.io/)?{_ANY_ROLE}=(?!false$).*"
     rf"|(?:[\w.-]+/)?(?:dedicated|(?:node[-_]?)?(?:role|type))={_ANY_ROLE}"
 )
-"""Owners also mark these nodes by hand. That is reason enough to withhold advice, but not to count a quorum."""
+"""Hand-written control-plane labels. They suffice to withhold advice, but not to count toward quorum."""
 _OF_SYSTEM_PODS = "CriticalAddonsOnly"
 _COMPONENTS = ("kube-apiserver", "etcd")
 
 
 def is_control_plane(node: JsonObject) -> bool:
-    """Whether a node has this role, by a label or a taint of its distribution."""
+    """Whether a node has its distribution's control-plane label or taint."""
     return any(map(_DECLARED.fullmatch, _marks(node)))
 
 
 def reserves(key: str, value: str = "") -> bool:
-    """Whether a label or a taint sets a node apart for the cluster's own programs."""
+    """Whether a label or taint reserves a node for system components."""
     mark = f"{key}={value}"
     return key == _OF_SYSTEM_PODS or bool(_DECLARED.fullmatch(mark) or _HINTED.fullmatch(mark))
 
 
 def reserved(snapshot: Snapshot) -> frozenset[Ref]:
-    """Return the nodes that no advice may open to other pods: by their labels, their taints or their static pods."""
+    """Return the nodes reserved by labels, taints or static pods. Advice must never open them to workloads."""
     return snapshot.derived(_reserved)
 
 
@@ -74,5 +74,5 @@ def advice_on_taint(snapshot: Snapshot, node: Ref) -> str:
 
 
 def _if_reserved(snapshot: Snapshot, node: Ref) -> str:
-    advice = f"A control-plane node may be closed on purpose. Find out why: `{node.kubectl('describe')}`"
+    advice = f"A control-plane node may be unschedulable on purpose. Find out why: `{node.kubectl('describe')}`"
     return advice if node in reserved(snapshot) else ""

@@ -1,4 +1,4 @@
-"""What the status, the Events and the log of a container tell: whether it keeps ending, and who ended it."""
+"""Determine from a container's status, Events and log whether it is crash-looping and what killed it."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from clusterspec.kube.conditions import condition
 _LOOP_RESTARTS = 3
 _HOUR_SECONDS = 3600
 _SETTLING_SECONDS = 30
-"""However brief its earlier runs were, a container shows only after so long that it will last."""
+"""Minimum run time before a restarted container counts as stable, however short its earlier runs were."""
 _LONGEST_BACK_OFF_SECONDS = 300
 
 
@@ -38,22 +38,22 @@ class ContainerStatus:
 
     @property
     def pod(self) -> JsonObject:
-        """Its pod."""
+        """The pod that contains the container."""
         return self.snapshot.get(self.ref)
 
     @property
     def spec(self) -> JsonObject:
-        """Its part of the pod's specification."""
+        """The container's entry in the pod spec."""
         return next((spec for spec in containers(self.pod) if spec["name"] == self._name), dict[str, Any]())
 
     @property
     def is_init(self) -> bool:
-        """Whether it must end before the others start."""
+        """Whether this is an init container that must complete before the others start."""
         return self.spec in parts(self.pod, "spec", "initContainers") and not self.is_sidecar
 
     @property
     def is_sidecar(self) -> bool:
-        """Whether it is an init container that runs beside the others."""
+        """Whether this is a sidecar: an init container that keeps running."""
         return (
             self.spec in parts(self.pod, "spec", "initContainers")
             and self.spec.get("restartPolicy") == "Always"
@@ -61,7 +61,7 @@ class ContainerStatus:
 
     @property
     def ended(self) -> JsonObject:
-        """How it last ended; empty if it never did."""
+        """The container's last terminated state; empty if it never terminated."""
         return restarts.last_end(self.status)
 
     @property
@@ -102,13 +102,13 @@ class ContainerStatus:
         return ContainerLog(self.snapshot, self.workload, self.ref, self._name, text)
 
     def _ended_by_itself(self) -> bool:
-        """Whether it has been restarted, and not for its node."""
+        """Whether the container has restarted for a reason other than a node restart."""
         return bool(self._restarts and self.ended) and not restarts.ended_with_node(
             self.snapshot, self.pod, self.ended
         )
 
     def _is_between_crashes(self) -> bool:
-        """Whether it has ended again and again, and its present run does not show yet that this is over."""
+        """Whether the container has crashed repeatedly and its current run is too short to prove recovery."""
         ended = self.ended
         must_last = not self._is_task and not self.is_init
         if not ended or not (ended.get("exitCode") or must_last) or not self._ended_by_itself():
@@ -127,7 +127,7 @@ class ContainerStatus:
         return self._restarts >= _LOOP_RESTARTS or self._may_be_killed_again(run)
 
     def _may_be_killed_again(self, run: float) -> bool:
-        """Whether a probe has killed it, and has not passed since. run: the seconds since its start."""
+        """Whether a probe killed the container and has not passed since. `run` is the uptime in seconds."""
         killer = self.killer()
         if killer is None or not (killer.failures or self._restarts > 1):
             return False
@@ -142,7 +142,7 @@ class ContainerStatus:
         return at_first_chance and killer.has_failed_since(self._started)
 
     def _is_undecided(self) -> bool:
-        """Whether its node has only just come back, or its probe has not failed again yet."""
+        """Whether it is too early to tell: the node has just returned, or the probe has not failed again."""
         if self.ended.get("reason") == "Unknown":
             return self.snapshot.age(self.ended.get("finishedAt")) < _LONGEST_BACK_OFF_SECONDS
         early = (
@@ -160,14 +160,14 @@ class ContainerStatus:
         return self._probe("startup"), self._probe("liveness")
 
     def killer(self) -> Probe | None:
-        """Return the probe for which the kubelet ended it."""
+        """Return the probe whose failure made the kubelet kill the container."""
         seconds = self._termination_seconds()
         return next(
             (probe for probe in self._killing_probes() if probe.has_killed(self.ended, seconds)), None
         )
 
     def suspected_killer(self) -> Probe | None:
-        """Return the probe that fits the length of its last run, if no Event and no error tells why that ended."""
+        """Return the probe whose timing matches the last run, if no Event or error explains the termination."""
         if self.snapshot.events(self.ref) or (self.ended.get("exitCode") and self.last_words().last_errors()):
             return None
         startup, liveness = self._killing_probes()
@@ -177,11 +177,11 @@ class ContainerStatus:
         return next((probe for probe, slack in waits if probe.fits(self.ended, slack)), None)
 
     def last_words(self) -> ContainerLog:
-        """Return the log of the run that has ended, or its termination message if that tells more."""
+        """Return the log of the terminated run, or its termination message if that is more informative."""
         return causes.last_words(self.snapshot, self.workload, self.ref, self.status)
 
     def _seconds_starting(self) -> float:
-        """Return for how long it has been trying to become ready. A restart of its own does not begin anew."""
+        """Return how long the container has been trying to become ready, across its own restarts."""
         run = self.snapshot.age(self._started)
         if not self._ended_by_itself():
             return run

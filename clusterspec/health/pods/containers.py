@@ -1,4 +1,4 @@
-"""Why a container does not run or is not ready."""
+"""Explain why a container is not running or not ready."""
 
 from __future__ import annotations
 
@@ -36,10 +36,10 @@ from clusterspec.text import counted
 
 CRASH_LOOP_BACK_OFF = Rule(
     "CrashLoopBackOff",
-    summary="A container keeps ending.",
-    remediation="Correct what its log says, or roll back the last change.",
-    failing="A container has ended five times after a second each, and has just been started again.",
-    harmless="Several containers of a node ended together, when the node was restarted.",
+    summary="A container keeps exiting.",
+    remediation="Fix the error in its log, or roll back the last change.",
+    failing="A container has exited five times after a second each, and has just been started again.",
+    harmless="Several containers of a node exited together when the node was restarted.",
     check="workloads",
     needs=("Pod",),
     repeats=True,
@@ -56,7 +56,7 @@ CREATE_CONTAINER_ERROR = Rule(
 )
 
 STARTING = frozenset({"", "ContainerCreating", "PodInitializing"})
-"""The reasons for which a container waits while nothing is wrong."""
+"""Waiting reasons that occur during a normal start."""
 _PULLING = frozenset({"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"})
 _REMEDIATIONS = (
     (re.compile(r"exec format error"), "Use an image for the architecture of the node."),
@@ -69,17 +69,17 @@ _KILLED_BY = {"startup": STARTUP_PROBE_FAILED, "liveness": LIVENESS_PROBE_FAILED
 _HOUR_SECONDS = 3600
 _DAY_SECONDS = 86400
 _BACK_OFF_SECONDS = 10
-"""The kubelet's first pause. It restarts a container at once unless that has ended just before, too."""
+"""The kubelet's first back-off delay. The first restart is immediate; only repeated exits are delayed."""
 _QUIET_INIT_SECONDS = 300
-"""For an init container that gives no sign of waiting: it may migrate a database, or set the owner of many files."""
+"""Grace period for an init container that shows no sign of waiting: it may run a migration or a chown."""
 
 
 @dataclass(frozen=True)
 class Container(ContainerStatus):
-    """The findings of a container."""
+    """Analyzes one container and produces its findings."""
 
     def findings(self) -> Iterator[Finding]:
-        """Yield its failure, and then the findings on other objects that its log proves."""
+        """Yield the container's failure, then findings for other objects that its log shows to be at fault."""
         waiting = part(self.status, "state", "waiting")
         reason = waiting.get("reason") or ""
         if reason in _PULLING:
@@ -100,14 +100,14 @@ class Container(ContainerStatus):
             yield from self._unready()
 
     def refusals(self) -> Iterator[Finding]:
-        """Yield that the API or a full volume keeps refusing it, although it is ready."""
+        """Report a ready container that repeatedly logs RBAC denials or a full volume."""
         log = self._log(previous=False)
         for pattern, proved in ((rights.FORBIDDEN, log.forbidden), (FULL, log.full)):
             if len(list(filter(pattern.search, log.text.splitlines()))) > 1:
                 yield from map(log.of_workload, proved("warning"))
 
     def flapping(self) -> Iterator[Finding]:
-        """Yield that it is ready now, and has kept failing its readiness probe with pauses in between."""
+        """Report a container that is ready now but fails its readiness probe intermittently."""
         probe = self._probe("readiness")
         if self.status.get("ready") and probe.flaps(self._started, self.snapshot):
             message = f"is ready, but has failed its readiness probe {probe.count} times since {probe.first_failure}"
@@ -138,7 +138,7 @@ class Container(ContainerStatus):
         found = self._finding(
             IMAGE_PULL_BACK_OFF, "cannot pull", of_event(self.ref, events[0]) if events else state
         )
-        # The whole text: its reason may stand in the middle.
+        # Do not truncate the message: the reason may be in the middle.
         said = " ".join(str((events[0] if events else waiting).get("message") or "").split())
         return image_pulls.explained(self.snapshot, self.ref, found, str(self.spec.get("image") or ""), said)
 
@@ -160,7 +160,7 @@ class Container(ContainerStatus):
         return replace(found, because=tuple(dict.fromkeys(because)))
 
     def _may_be_an_accident(self, crash: Finding) -> bool:
-        """Whether it is ready after one end, and its other restarts may be spread over a long life."""
+        """Whether the container is ready after one exit, and its other restarts may be spread over a long time."""
         paused = restarts.seconds_between(self.ended.get("finishedAt"), self._started) >= _BACK_OFF_SECONDS
         age = self.snapshot.age(created(self.pod))
         rarely = math.isfinite(age) and age > self._restarts * _DAY_SECONDS
@@ -170,7 +170,7 @@ class Container(ContainerStatus):
         )
 
     def crash(self) -> Iterator[Finding]:
-        """Yield why it ended, as `findings`."""
+        """Yield why the container terminated, then findings for other objects that its log blames."""
         ended, code = self.ended, self.ended.get("exitCode")
         how = f"exit code {'?' if code is None else code}, {counted(self._restarts, 'restart')}"
         state = Evidence(f"last state of {self.ref}", f"{ended.get('reason') or 'ended'}, {how}")
@@ -189,14 +189,14 @@ class Container(ContainerStatus):
             )
             yield from log.explain(found, server_fails="statuscode: 50" in killer.answer)
         elif suspect := self.suspected_killer():
-            message = f"keeps ending ({how}) after {restarts.lifetime(ended):.0f} s; suspect: "
+            message = f"keeps exiting ({how}) after {restarts.lifetime(ended):.0f} s; suspect: "
             message += f"its {suspect.kind} probe {suspect.explain(log.complaint())}"
-            advice = f"See in its Events whether that probe fails: `{self.ref.kubectl('describe')}`"
+            advice = f"Check its Events for failures of that probe: `{self.ref.kubectl('describe')}`"
             yield from log.explain(self._finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice))
         else:
             said = not_executed or crashes.telling_line(log.text)
             mechanism = None if not_executed else crashes.mechanism_of(said)
-            message = f"keeps ending ({how})" if self._restarts else f"ended with exit code {code}"
+            message = f"keeps exiting ({how})" if self._restarts else f"exited with code {code}"
             message += f" with {mechanism.reason}" if mechanism else ""
             message += f": {said}" if said else ""
             remediation = self._remediation(said, mechanism)
@@ -215,7 +215,7 @@ class Container(ContainerStatus):
         in_reach = any(probe.could_kill(self.ended) for probe in self._killing_probes())
         may_be_killed = in_reach and not self.snapshot.events(self.ref)
         if code == 0 and not may_be_killed and not crashes.error_lines(said):
-            return "Let its command stay in the foreground, or make it a Job."
+            return "Keep its command running in the foreground, or make it a Job."
         return self._read_its_log(previous=self._is_running)
 
     def _out_of_memory(self, how: str, *evidence: Evidence) -> Finding:
@@ -223,7 +223,7 @@ class Container(ContainerStatus):
             # `kubectl edit` cannot change the limits of a pod, or of a Job's template.
             can_be_edited = self.workload.kind not in {"Pod", "Job"}
             how_to = f": `{self.workload.kubectl('edit')}`" if can_be_edited else "."
-            remediation = f"Raise that limit, or find what has grown{how_to}"
+            remediation = f"Raise that limit, or find out why memory usage grew{how_to}"
             return self._finding(
                 OOM_KILLED, f"ran out of memory at {limit} {how}", *evidence, remediation=remediation
             )
@@ -245,7 +245,7 @@ class Container(ContainerStatus):
         quiet_grace = _HOUR_SECONDS if self._is_task else _QUIET_INIT_SECONDS
         found = self._finding(
             INIT_CONTAINER_HANGS,
-            f"has run since {self._started} and does not end{f': {said}' if said else ''}",
+            f"has run since {self._started} and has not finished{f': {said}' if said else ''}",
             remediation=None if waits else self._read_its_log(),
         )
         young = self._seconds_starting() < (self.grace if waits else quiet_grace)

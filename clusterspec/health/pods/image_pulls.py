@@ -1,4 +1,4 @@
-"""Why an image cannot be pulled, in a few words and with the one remedy that fits."""
+"""Explain an image pull failure and choose the matching remediation."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ INVALID_IMAGE_NAME = Rule(
 
 
 def explained(snapshot: Snapshot, pod: Ref, found: Finding, image: str, said: str) -> Finding:
-    """Return the finding that a container "cannot pull", completed by its image and by what the kubelet has said."""
+    """Complete a "cannot pull" finding with the image and the cause in the kubelet's message."""
     failure, why = pull_errors.classify(said)
     is_new = snapshot.age(part(snapshot.get(pod), "status").get("startTime")) < IMAGE_PULL_BACK_OFF.grace
     found = replace(
@@ -55,14 +55,14 @@ def explained(snapshot: Snapshot, pod: Ref, found: Finding, image: str, said: st
 def _with_logins(snapshot: Snapshot, pod: Ref, found: Finding) -> Finding:
     names = (login.get("name", "") for login in parts(snapshot.get(pod), "spec", "imagePullSecrets"))
     logins = tuple(Ref("Secret", pod.namespace, name) for name in names)
-    # Where the Secrets were not read, the kubelet tells: Unable to retrieve some image pull secrets (login); …
+    # If Secrets were not read, rely on the kubelet's Event: Unable to retrieve some image pull secrets (login); …
     for event in snapshot.events(pod, "FailedToRetrieveImagePullSecret")[:1]:
         absent = str(event.get("message")).partition("(")[2].partition(")")[0].split(", ")
         for login in logins:
             if login.name in absent and login not in snapshot.objects:
                 return replace(
                     found,
-                    message=f"{found.message}; the kubelet does not find its pull {login}",
+                    message=f"{found.message}; the kubelet cannot find its image pull {login}",
                     evidence=(*found.evidence, of_event(pod, event)),
                     remediation=f"Create {login}, or correct its name in imagePullSecrets.",
                     because=logins,

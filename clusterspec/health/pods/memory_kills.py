@@ -1,4 +1,4 @@
-"""Containers that were killed for their memory, and run again."""
+"""Find containers that were OOM-killed and are running again."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 
 OOM_KILLED_WITHIN_A_DAY = Rule(
     "OOMKilledWithinADay",
-    summary="A container was killed for its memory within the last day, and runs again; it is reported as OOMKilled.",
+    summary="A container was OOM-killed within the last day, and runs again; it is reported as OOMKilled.",
     remediation="Raise its memory limit.",
-    failing="A container was last killed for its memory ten hours ago.",
-    harmless="A container was last killed for its memory three days ago.",
+    failing="A container was last OOM-killed ten hours ago.",
+    harmless="A container was last OOM-killed three days ago.",
     check="memory",
     needs=("Pod",),
     permanent=True,
@@ -23,7 +23,7 @@ OOM_KILLED_WITHIN_A_DAY = Rule(
 )
 OOM_KILLED = Rule(
     "OOMKilled",
-    summary="A container was killed for its memory within the last hour, or has not run since.",
+    summary="A container was OOM-killed within the last hour, or has not run since.",
     remediation="Raise its memory limit.",
     failing="A container with a limit of 32Mi is killed at each start.",
     harmless="It was killed once a day ago, and has been ready since.",
@@ -33,11 +33,11 @@ OOM_KILLED = Rule(
 )
 
 _WINDOW_SECONDS = 24 * 3600
-"""A pod keeps the last end of a container for as long as it exists; a nightly run sees each kill once."""
+"""A pod keeps its last termination indefinitely. With this window, nightly runs report each kill once."""
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Iterator[Finding]:
-    """Yield the workloads with a container whose last restart, within a day, followed a kill for its memory."""
+    """Report workloads with a container whose last restart, within a day, followed an OOM kill."""
     for ref, pod in snapshot.of("Pod").items():
         statuses = (
             *parts(pod, "status", "initContainerStatuses"),

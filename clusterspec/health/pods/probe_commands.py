@@ -1,4 +1,4 @@
-"""The program that a probe runs. Its arguments may be secret, so a snapshot keeps only its name."""
+"""Extract the program that an exec probe runs. Snapshots omit its arguments, which may be secret."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.health.fields import containers
 from clusterspec.jsonobjects import JsonObject, table
 
 FIELD = "program"
-"""Beside the `command` of a probe in a snapshot."""
+"""Field that a snapshot adds next to a probe's `command`."""
 _SHELL = re.compile(r"(?:.*/)?(?:ba|da|a|z)?sh")
 _PROGRAM = re.compile(r"(?:[\w.+-]*/)*([A-Za-z][\w.+-]{0,39})")
 _BEFORE_PROGRAM = re.compile(r"exec|env|if|!|timeout|\d+s?|\w+=[^`(]*")
@@ -19,7 +19,7 @@ _PREAMBLE = re.compile(r"\s*(?:$|#|set [-+]|(?:export )?\w+=\S*\s*$)")
 
 
 def note(pod: JsonObject) -> None:
-    """Write the program of each probe's script beside its command, before that is scrubbed."""
+    """Record the program of each probe's shell script before the command is scrubbed."""
     for container in containers(pod):
         for kind in ("startup", "liveness", "readiness"):
             action = table(container, f"{kind}Probe", "exec")
@@ -28,7 +28,7 @@ def note(pod: JsonObject) -> None:
 
 
 def _behind_shell(command: object) -> str:
-    """Return the first program in the script of a shell; "" if it is no shell, or its script is not that plain."""
+    """Return the first program in a shell script; "" if the command is not a shell or is too complex."""
     words = [str(word) for word in cast("list[object]", command)] if isinstance(command, list) else []
     if not words or not _SHELL.fullmatch(words[0]):
         return ""

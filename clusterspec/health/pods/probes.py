@@ -1,4 +1,4 @@
-"""A probe of a container, and what the kubelet's Events say of it."""
+"""Interpret a container's probe together with the kubelet's Events about it."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 
 READINESS_FLAPS = Rule(
     "ReadinessFlaps",
-    summary="A container is ready now, but has failed its readiness probe again and again while it ran.",
+    summary="A container is ready now, but its readiness probe fails intermittently.",
     remediation="",
     failing="A probe has failed 80 times in ten hours, last a few minutes ago.",
-    harmless="It failed 80 times in a row, while the container started.",
+    harmless="The probe failed 80 times in a row while the container was starting.",
     check="workloads",
     level="warning",
     needs=("Pod", "Event"),
@@ -27,7 +27,7 @@ READINESS_FLAPS = Rule(
 LIVENESS_PROBE_FAILED = Rule(
     "LivenessProbeFailed",
     summary="The kubelet keeps killing a container because its liveness probe fails.",
-    remediation="Point the probe at what the server answers, or give the server time by a startup probe.",
+    remediation="Point the probe at a port and path that the server serves, or add a startup probe.",
     failing="A probe on a wrong port has killed a container, and still fails.",
     harmless="The probe killed it once, and has not failed since.",
     check="workloads",
@@ -37,7 +37,7 @@ LIVENESS_PROBE_FAILED = Rule(
 STARTUP_PROBE_FAILED = Rule(
     "StartupProbeFailed",
     summary="A container does not pass its startup probe in the time that the probe allows.",
-    remediation="Point the probe at what the server answers, or raise its failureThreshold.",
+    remediation="Point the probe at a port and path that the server serves, or raise its failureThreshold.",
     failing="The kubelet has killed a container five times for its startup probe.",
     harmless="The probe allows ten minutes, and has failed for three.",
     check="workloads",
@@ -46,7 +46,7 @@ STARTUP_PROBE_FAILED = Rule(
 READINESS_PROBE_FAILED = Rule(
     "ReadinessProbeFailed",
     summary="A container runs, and fails its readiness probe.",
-    remediation="Point the probe at what the server answers.",
+    remediation="Point the probe at a port and path that the server serves.",
     failing="The probe has failed since the container started five minutes ago.",
     harmless="The container started twenty seconds ago.",
     check="workloads",
@@ -58,7 +58,7 @@ READINESS_PROBE_FAILED = Rule(
 Kind = Literal["startup", "liveness", "readiness"]
 # Readiness probe failed: HTTP probe failed with statuscode: 404
 _HOPELESS = re.compile(r"statuscode: 40[0-5]|executable file not found|HTTP response to HTTPS")
-"""Answers that are not those of a slow start."""
+"""Probe errors that a slow start cannot explain."""
 _VAULT_STATES = {"429": "a standby", "501": "not initialized", "503": "sealed"}
 _KILL_SLACK_SECONDS = 3
 _FLAPPING_FAILURES = 30
@@ -72,7 +72,10 @@ def occurrences(event: JsonObject) -> int:
 
 @dataclass(frozen=True, slots=True)
 class Probe:
-    """container: its part of the pod's specification. failures: the probe's Events, the latest first."""
+    """A startup, liveness or readiness probe.
+
+    container: the container's entry in the pod spec. failures: the probe's Events, latest first.
+    """
 
     kind: Kind
     container: JsonObject
@@ -80,17 +83,17 @@ class Probe:
 
     @property
     def spec(self) -> JsonObject:
-        """Its specification; empty if the container has no such probe."""
+        """The probe's spec; empty if the container has no such probe."""
         return part(self.container, f"{self.kind}Probe")
 
     @property
     def delay_seconds(self) -> int:
-        """From the start of the container to the first attempt."""
+        """The delay from container start to the first attempt."""
         return self.spec.get("initialDelaySeconds", 0)
 
     @property
     def period_seconds(self) -> int:
-        """Between two attempts."""
+        """The interval between attempts."""
         return self.spec.get("periodSeconds", 10)
 
     @property
@@ -100,7 +103,7 @@ class Probe:
 
     @property
     def allowed_seconds(self) -> int:
-        """How long a container may take to pass it; 0 if there is no such probe."""
+        """The time a container has to pass the probe; 0 if there is no such probe."""
         return self.delay_seconds + self.period_seconds * self.threshold if self.spec else 0
 
     @property
@@ -110,12 +113,12 @@ class Probe:
 
     @property
     def count(self) -> int:
-        """How often it has failed."""
+        """The number of recorded failures."""
         return sum(map(occurrences, self.failures))
 
     @property
     def first_failure(self) -> str:
-        """When it first failed; "" if it never did."""
+        """The time of the first failure; "" if there is none."""
         return min((event.get("firstTimestamp") or last_seen(event) for event in self.failures), default="")
 
     @property
@@ -124,26 +127,26 @@ class Probe:
 
     @property
     def asks_undeclared_port(self) -> bool:
-        """Whether the container declares ports, and the probe asks another. Many healthy containers do so."""
+        """Whether the container declares ports but not the probed one. Many healthy containers do this."""
         ports = parts(self.container, "ports")
         known = {port.get(field) for port in ports for field in ("containerPort", "name")}
         return bool(self._request and ports) and self._request.get("port") not in known
 
     @property
     def is_hopeless(self) -> bool:
-        """Whether it fails in a way that waiting does not mend."""
+        """Whether the probe fails in a way that waiting will not fix."""
         refused_throughout = "refused" in self.answer and occurrences(self.failures[0]) > self.threshold
         return bool(_HOPELESS.search(self.answer)) or (self.asks_undeclared_port and refused_throughout)
 
     @property
     def _command(self) -> str:
-        """Such as "the command pg_isready"."""
+        """A description of an exec probe, such as "the command pg_isready"."""
         action = part(self.spec, "exec")
         program = action.get(probe_commands.FIELD) or next(iter(action.get("command") or ()), "")
         return f"the command {program}" if program and not program.startswith("[") else "a command"
 
     def describe(self) -> str:
-        """Return what it asks, such as "port 8080/healthz; within 30 s"."""
+        """Describe the probe's target, such as "port 8080/healthz; within 30 s"."""
         request = self._request
         asked = f"port {request.get('port')}{request.get('path', '')}" if request else self._command
         if self.asks_undeclared_port:
@@ -152,13 +155,13 @@ class Probe:
         return asked if self.kind == "readiness" else f"{asked}; within {self.allowed_seconds} s"
 
     def explain(self, complaint: str = "") -> str:
-        """Return what it asks and what it got, for the end of a message. complaint: of the container's log."""
+        """Describe the probe's target and result for a message. `complaint` is an error from the container log."""
         text = f"({self.describe()}): {self.answer}" if self.answer else f"({self.describe()})"
         if "/v1/sys/health" in self._request.get("path", "") and (
             state := _VAULT_STATES.get(self.answer[-3:])
         ):
-            text += f", by which Vault says that it is {state}"
-        # A probe that asks the wrong thing fails whatever the server complains of.
+            text += f", which means that Vault is {state}"
+        # A misconfigured probe fails regardless of the errors in the log.
         if complaint and complaint not in text and not (self.is_hopeless and self._request):
             text = f"{text.rstrip(': ')}; its log says: {complaint}"
         return text
@@ -169,7 +172,7 @@ class Probe:
 
     def fits(self, end: JsonObject, termination_seconds: float) -> bool:
         """Whether a run has lasted as long as one that never passes this probe."""
-        # An attempt that gets no answer delays the next.
+        # An attempt that gets no response delays the next.
         attempt = max(self.period_seconds, self.spec.get("timeoutSeconds", 1))
         longest = self.delay_seconds + attempt * (self.threshold + 1) + _KILL_SLACK_SECONDS
         longest += self.spec.get("terminationGracePeriodSeconds", termination_seconds)
@@ -178,7 +181,7 @@ class Probe:
     def has_killed(self, end: JsonObject, termination_seconds: float) -> bool:
         """Whether the kubelet ended a run for this probe. termination_seconds: the pod's grace period."""
         code = end.get("exitCode")
-        # A program may answer SIGTERM with any exit code, so the length of its run must tell.
+        # A program may exit with any code on SIGTERM, so the run time is the only indicator.
         on_time = self.fits(end, termination_seconds)
         often = self.count >= self.threshold
         if code in SIGNALLED:
@@ -186,7 +189,7 @@ class Probe:
         return often and (on_time or code == 0)
 
     def flaps(self, started: str, snapshot: Snapshot) -> bool:
-        """Whether it has often and lately failed, and not in a row, as at the container's start or in one outage."""
+        """Whether the probe failed often and recently, and not in one streak as during startup or an outage."""
         if self.count < _FLAPPING_FAILURES:
             return False
         latest, in_a_row = last_seen(self.failures[0]), self.count * self.period_seconds

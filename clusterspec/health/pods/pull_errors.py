@@ -1,6 +1,6 @@
-"""What a runtime's error says of a pull: by the codes of the registry protocol, by HTTP statuses, and by Go's errors.
+"""Classify image pull errors by registry error code, HTTP status or Go error.
 
-containerd, CRI-O and Docker wrap these in words of their own, and pass on a code, its message, or only the status.
+containerd, CRI-O and Docker wrap these in their own text, and pass on a code, its message, or only the status.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ class Failure:
     """A way in which a pull fails.
 
     Attributes:
-        pattern: of the runtime's words.
-        text: for a message; "{}" stands for these words.
-        remediation: what to do.
-        permanent: no retry mends it.
-        transient: it often passes within seconds.
+        pattern: matches the container runtime's error.
+        text: the message template; "{}" is replaced with the matched text.
+        remediation: the advice for the user.
+        permanent: retrying will not help.
+        transient: the failure often clears within seconds.
 
     """
 
@@ -33,7 +33,7 @@ class Failure:
 
 
 def _answer(statuses: str, *codes: str) -> str:
-    """Return the pattern of an answer. A code, such as NAME_UNKNOWN, is also printed as "name unknown"."""
+    """Build the pattern for a registry response. A code such as NAME_UNKNOWN also matches "name unknown"."""
     # 401 Unauthorized    status code from registry 403 (Forbidden)    StatusCode: 401    …/token: 401
     status = (
         rf"(?:(?<=: )|(?<=\bstatus )|(?<=\bcode )|(?<=\bregistry )|(?<=\bHTTP )|^)(?:{statuses})(?![\w.-])"
@@ -59,11 +59,11 @@ DENIED = Failure(
     'the registry answers "{}", as it does for a private image and often for a misspelt one',
     "If the name is right, give the pod an imagePullSecret that this registry accepts.",
 )
-_REACH_IT = "Check that the registry runs, and that the node resolves and reaches its name."
+_REACH_IT = "Check that the registry is running, and that the node can resolve and reach it."
 # dial tcp: lookup registry.example.org: no such host
 UNREACHED = Failure(
     rf"{messages.NO_CONNECTION.pattern.removeprefix('(?i)')}|\bdial tcp|connection reset|\bEOF$",
-    "the node does not reach the registry ({})",
+    "the node cannot reach the registry ({})",
     _REACH_IT,
     transient=True,
 )
@@ -79,7 +79,7 @@ _FAILURES = (
     ),
     Failure(
         _answer("429", "TOO ?MANY ?REQUESTS", "rate limit", "QPS exceeded"),
-        "pulls are limited ({})",
+        "pulls are rate-limited ({})",
         "Wait, or pull with a login or through a mirror.",
         transient=True,
     ),
@@ -105,20 +105,20 @@ _RPC_ERROR = re.compile(r"rpc error: code = \w+ desc = ")
 _WRAPPING = re.compile(
     r"(?i)Back-off pulling image|ErrImagePull|failed to (?:pull|resolve (?:ref|image))|ImagePullBackOff"
 )
-"""The runtime begins its error with these, whatever the cause."""
+"""Prefixes that the runtime adds to every pull error."""
 _MIRRORS = re.compile(r"\(Mirrors also failed: (.*?\])\): ")
-"""CRI-O tells of the mirrors first, and then of the registry itself."""
+"""CRI-O reports the mirrors' errors before the registry's own."""
 _NAME = re.compile(
     r"(?<!\S)(?!i/o|username/)\S*/\S*?(?=:?(?:\s|$))|(?<=lookup )\S+?(?=:?\s)|(?<=manifest )\S+(?= in )"
 )
-"""Of images, URLs, hosts and tags, which may have any word or number in them."""
+"""Matches images, URLs, hosts and tags, which may contain words or numbers that look like errors."""
 
 
 def classify(message: str) -> tuple[Failure, str]:
     """Return how a pull has failed, and a short text for it; "" if the message does not tell."""
     message = _RPC_ERROR.sub("", message)
     failure, text = _of_one_source(_MIRRORS.sub("", message))
-    # A cluster without a way out depends on its mirrors.
+    # An air-gapped cluster depends on its mirrors.
     if failure in {UNREACHED, UNKNOWN} and (mirrors := _MIRRORS.search(message)):
         of_mirror, mirror_text = _of_one_source(mirrors[1].strip("[]"))
         if of_mirror not in {UNREACHED, UNKNOWN}:

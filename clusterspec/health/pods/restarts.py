@@ -1,4 +1,4 @@
-"""What the status of a container says of its last end."""
+"""Interpret the last termination in a container's status."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ from clusterspec.kube.conditions import condition
 SIGNALLED = (137, 143)
 """The exit codes of SIGKILL and SIGTERM."""
 NOT_EXECUTED = frozenset({"StartError", "ContainerCannotRun"})
-"""With these reasons the message of an end is the runtime's, and not the program's."""
+"""Termination reasons whose message comes from the container runtime rather than the program."""
 # runc create failed: unable to start container process: container init was OOM-killed (memory limit too low?)
 KILLED_AT_START = re.compile(r"OOM-killed")
 _STOPPED_FROM_OUTSIDE = (0, *SIGNALLED, 255)
 """A runtime gives 255 to the containers that it finds dead when it starts."""
 _TOGETHER_SECONDS = 120
 _STEADY_SECONDS = 120
-"""A container that had run for so long was not in a quick crash loop."""
+"""A container that ran at least this long was not in a fast crash loop."""
 
 
 def statuses(pod: JsonObject) -> list[JsonObject]:
@@ -32,12 +32,12 @@ def statuses(pod: JsonObject) -> list[JsonObject]:
 
 
 def last_end(status: JsonObject) -> JsonObject:
-    """Return how a container last ended; empty if it never did."""
+    """Return a container's last terminated state; empty if it never terminated."""
     return part(status, "state", "terminated") or part(status, "lastState", "terminated")
 
 
 def seconds_between(earlier: object, later: object) -> float:
-    """Return the seconds from one time of Kubernetes to another; 0 if either is not known."""
+    """Return the seconds between two Kubernetes timestamps; 0 if either is unknown."""
     start, end = moment(earlier), moment(later)
     return (end - start).total_seconds() if start and end else 0
 
@@ -76,7 +76,7 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
             stopped.add(other)
         elif running and snapshot.age(running.get("startedAt")) > age + _TOGETHER_SECONDS:
             survivors.add(other)
-    # The clients of one server end together too, but most of the node runs on.
+    # The clients of one server also exit together, but then most pods on the node keep running.
     return len(stopped) > max(1, len(survivors))
 
 

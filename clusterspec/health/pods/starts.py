@@ -1,4 +1,4 @@
-"""Why a pod that has a node does not start, where none of its containers tells; and pods that their node has ended."""
+"""Explain scheduled pods that do not start although no container reports an error, and evicted pods."""
 
 from __future__ import annotations
 
@@ -29,10 +29,10 @@ from clusterspec.kube.conditions import condition, conditions
 
 CONTAINER_CREATING = Rule(
     "ContainerCreating",
-    summary="A pod has a node, its containers do not start, and no Event tells why.",
+    summary="A pod is scheduled, but its containers do not start and no Event explains why.",
     remediation="",
     failing="A pod has been in ContainerCreating for ten minutes.",
-    harmless="It has pulled a large image for two minutes.",
+    harmless="The pod has been pulling a large image for two minutes.",
     check="workloads",
     grace=300,
     needs=("Pod",),
@@ -50,7 +50,7 @@ FAILED_MOUNT = Rule(
 FAILED_ATTACH_VOLUME = Rule(
     "FailedAttachVolume",
     summary="A volume of a pod cannot be attached to its node.",
-    remediation="Look for a pod that uses the volume on another node, and at the storage driver.",
+    remediation="Check whether a pod on another node uses the volume, and check the CSI driver.",
     failing="For two minutes the volume has been in use on another node.",
     harmless="The first attempt failed, and the pod runs now.",
     check="workloads",
@@ -60,8 +60,8 @@ FAILED_ATTACH_VOLUME = Rule(
 FAILED_CREATE_POD_SAND_BOX = Rule(
     "FailedCreatePodSandBox",
     summary="A node cannot set up the sandbox or the network of a pod.",
-    remediation="Mend the network plugin or the runtime of its node.",
-    failing="For two minutes the network plugin has had no address for a pod.",
+    remediation="Fix the CNI plugin or the container runtime on the pod's node.",
+    failing="For two minutes the CNI plugin has had no address for a pod.",
     harmless="The first attempt failed, and the pod runs now.",
     check="workloads",
     grace=45,
@@ -70,10 +70,10 @@ FAILED_CREATE_POD_SAND_BOX = Rule(
 )
 EVICTED = Rule(
     "Evicted",
-    summary="A node has evicted or refused pods of a workload, which lacks them or has lost several within an hour.",
-    remediation="Raise the limit that it exceeds, or free the node.",
+    summary="A node evicted or rejected a workload's pods, and the workload is short of pods or lost several within an hour.",
+    remediation="Raise the limit that the pod exceeds, or free resources on the node.",
     failing="Two pods were evicted for their ephemeral storage.",
-    harmless="One pod was evicted, and its successor is ready.",
+    harmless="One pod was evicted, and its replacement is ready.",
     check="workloads",
     needs=("Pod",),
     own_reasons=(
@@ -136,7 +136,7 @@ def not_started(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Fi
 
 
 def _seconds_on_node(snapshot: Snapshot, node: Ref, since: object) -> float:
-    """A pod starts anew when its node comes back."""
+    """Return the seconds since `since` or the node's last Ready change: pods restart when a node returns."""
     return min(
         snapshot.age(since), snapshot.age(condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
     )
@@ -175,7 +175,7 @@ def _of_event(snapshot: Snapshot, workload: Ref, ref: Ref, event: JsonObject) ->
 
 
 def _absent_agents(snapshot: Snapshot, node: Ref, *, storage: bool) -> list[Ref]:
-    """Return the DaemonSets that install a network plugin or a storage driver on a node, and are not ready there."""
+    """Return the DaemonSets that install a CNI plugin or a CSI driver on a node, and are not ready there."""
     folder, pods = "/plugins" if storage else "/cni", snapshot.derived(Pods)
     return [
         ref
@@ -189,7 +189,10 @@ def _absent_agents(snapshot: Snapshot, node: Ref, *, storage: bool) -> list[Ref]
 
 
 def evicted(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
-    """An evicted pod stays until it is collected; it counts while it is missed, or when it happens again."""
+    """Report evicted pods while the workload is short of pods, or when evictions repeat.
+
+    An evicted pod remains until garbage collection, so its presence alone is not a problem.
+    """
     pods = snapshot.derived(Pods)
     ended = sorted(
         (_last_change(snapshot.get(ref)), ref)
@@ -210,9 +213,9 @@ def evicted(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
         said = line(status.get("message"))
         forbidden = _FORBIDDEN_BY_NODE.match(status["reason"])
         count = (
-            f"{len(lately)} of its pods were ended by their node"
+            f"{len(lately)} of its pods were terminated by their node"
             if len(lately) > 1
-            else f"pod {ref.name} was ended by its node"
+            else f"pod {ref.name} was terminated by its node"
         )
         yield Finding.of(
             EVICTED,

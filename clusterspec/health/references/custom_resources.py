@@ -1,4 +1,4 @@
-"""What a custom resource refers to, by the conventions that most of them share."""
+"""Extract references from custom resources, using common field naming conventions."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _KINDS_BY_FIELD = (
     (re.compile(r"middlewares"), "Middleware"),
     (re.compile(r"providerRef"), "Provider"),
 )
-"""The kind of a reference that names none."""
+"""The target kind implied by a field name, for references without an explicit kind."""
 _ROLES_BY_FIELD: dict[str, Role] = {
     "certificateRefs": "certificate",
     "issuerRef": "issuer",
@@ -58,7 +58,7 @@ _RECORDS_OF_THE_PAST = frozenset({"CertificateRequest", "Order", "Challenge"})
 
 
 def of_custom(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
-    """Yield the references of any object for whose kind nothing more is known."""
+    """Yield the references of an object whose kind has no dedicated extractor."""
     if ref.kind in _RECORDS_OF_THE_PAST or "deletionTimestamp" in item["metadata"]:
         return
     spec = table(item, "spec")
@@ -85,7 +85,7 @@ def of_custom(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Refere
 
 
 def _reads_its_store(spec: JsonObject) -> bool:
-    """An entry of an ExternalSecret with a sourceRef comes from a generator, or from a store of its own."""
+    """Whether an ExternalSecret uses its secretStoreRef. Entries with a sourceRef do not."""
     entries = [*tables(spec.get("data")), *tables(spec.get("dataFrom"))]
     return not entries or not all(table(entry, "sourceRef") for entry in entries)
 
@@ -120,7 +120,7 @@ def _need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target:
         return "perhaps"
     is_ready = condition(snapshot.get(ref), "Ready").get("status") == "True"
     if is_ready and target.kind == "Secret" and target not in snapshot.objects and "namespace" not in mapping:
-        # An operator may mean its own namespace.
+        # The operator may look the Secret up in its own namespace.
         return "perhaps" if any(secret.name == target.name for secret in snapshot.of("Secret")) else "start"
     return "now" if field in _NEEDED_BY_EACH_REQUEST else "start"
 
@@ -132,7 +132,7 @@ def _target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject) -> Re
     elif mapping.get("type") in ("Secret", "ConfigMap"):
         mapping, field = {**mapping, "kind": mapping["type"]}, "Ref"
     name = mapping.get("name")
-    # Traefik's auth@file is no object.
+    # A Traefik name such as auth@file is not a Kubernetes object.
     if not isinstance(name, str) or not name or "@" in name:
         return None
     implied = ref.kind if field == "dependsOn" else _kind_of_field(field)
@@ -145,7 +145,7 @@ def _target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject) -> Re
         return Ref(kind, "", name)
     if namespace := str(mapping.get("namespace") or ref.namespace):
         return Ref(kind, namespace, name)
-    # An object without a namespace means that of its controller.
+    # A cluster-scoped object refers to its controller's namespace.
     return next((other for other in snapshot.of(kind) if other.name == name), Ref(kind, "", name))
 
 

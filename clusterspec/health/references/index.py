@@ -1,4 +1,4 @@
-"""What each object refers to, and who refers to it."""
+"""Index the references between objects in both directions."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ _WITH_PODS = frozenset({*WORKLOADS, "Pod", "Job", "CronJob"})
 
 
 class References:
-    """`snapshot.derived(References)`.
+    """The reference graph of a snapshot. Obtain it with `snapshot.derived(References)`.
 
     Attributes:
-        of: the references of each object. Pods have none but for their claims, if their workload has a template.
-        to: who refers to each object.
+        of: the references of each object. A pod's references are listed under its workload.
+        to: the objects that refer to each object.
         makers: the objects that write each Secret.
 
     """
@@ -143,5 +143,5 @@ def _middleware(snapshot: Snapshot, ingress: Ref, name: str) -> Ref:
     if name in known:
         return known[name]
     beside_it = Ref("Middleware", ingress.namespace, name.removeprefix(f"{ingress.namespace}-"))
-    # If that one exists, the annotation lacks its namespace.
+    # If that Middleware exists, the annotation is missing the namespace prefix.
     return Ref("Middleware", "", name) if beside_it in snapshot.objects else beside_it

@@ -1,4 +1,4 @@
-"""The objects that a message or a log blames."""
+"""Extract the objects that an error message or log points to as the cause."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ _KINDS = {kind.lower(): kind for kind in ("Secret", "ConfigMap", "ServiceAccount
 
 
 def blamed(snapshot: Snapshot, message: str, namespace: str) -> tuple[Ref, ...]:
-    """Return what a message says is absent, awaited, exceeded or out of reach."""
+    """Return the objects that a message reports as missing, awaited, exceeded or unreachable."""
     found = [
         Ref(_KINDS[kind.lower()], space or namespace, name) for kind, space, name in _ABSENT.findall(message)
     ]
@@ -76,9 +76,9 @@ def webhooks(snapshot: Snapshot, message: str) -> list[Ref]:
 
 
 def unreached(snapshot: Snapshot, text: str, namespace: str, *, anywhere: bool = True) -> Iterator[Ref]:
-    """Yield the Services in those lines that tell of a failed connection, the last line first.
+    """Yield the Services named in connection errors, last line first.
 
-    anywhere: a word that is the name of a Service counts, even if it does not stand where a host does.
+    anywhere: match a Service name in any position, not only where a hostname is expected.
     """
     neighbours = {service.name for service in snapshot.of("Service", namespace)}
     for said in filter(NO_CONNECTION.search, reversed(text.splitlines())):
@@ -100,7 +100,7 @@ def resolvers(snapshot: Snapshot) -> list[Ref]:
 
 
 def controllers(snapshot: Snapshot, group: str, resource: str, verb: str) -> list[Ref]:
-    """Return the workloads whose accounts have a right by its name, which marks the controller of a kind."""
+    """Return the workloads whose ServiceAccount explicitly has a permission, which identifies a controller."""
     roles = {
         ref.name
         for ref, role in snapshot.of("ClusterRole").items()

@@ -1,4 +1,4 @@
-"""References that do not resolve. The finding is on what is missing, and names all that need it."""
+"""Find broken references. Each finding is about the missing object and lists the objects that need it."""
 
 from __future__ import annotations
 
@@ -29,9 +29,9 @@ KEY_NOT_FOUND = Rule(
 SERVICE_PORT_NOT_FOUND = Rule(
     "ServicePortNotFound",
     summary="A route, a webhook or a setting names a port that its Service does not have.",
-    remediation="Name a port of the Service, or add this one to it.",
-    failing="An Ingress leads to port 80 of a Service that has only 8080.",
-    harmless="A variable names another port of a headless Service, which is only a name for its pods.",
+    remediation="Use a port that the Service exposes, or add this port to the Service.",
+    failing="An Ingress points to port 80 of a Service that only exposes 8080.",
+    harmless="A variable uses an undeclared port of a headless Service, whose clients connect directly to the pods.",
     check="references",
     needs=("Service",),
     permanent=True,
@@ -39,13 +39,13 @@ SERVICE_PORT_NOT_FOUND = Rule(
 
 __all__ = ["Uses", "analyze", "covers", "lacks_port"]
 Uses = Sequence[tuple[Ref, Reference]]
-"""Who refers to an object, and how."""
+"""The objects that refer to a target, each with its reference."""
 _USERS_SHOWN = 5
 _MOST_NAMES_COMPARED = 2000
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield what is referred to and does not exist, or lacks a key or a port."""
+    """Report referenced objects that do not exist, or that lack a referenced key or port."""
     for target, uses in snapshot.derived(References).to.items():
         item = snapshot.get(target)
         if snapshot.lacks(target):
@@ -58,7 +58,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _finds_volume_without_class(snapshot: Snapshot, user: Ref, reference: Reference) -> bool:
-    """A class may be only the name by which a claim and a volume that was made by hand find each other."""
+    """Whether a PVC can bind to a static volume by class name, which needs no StorageClass object."""
     classes_of_free_volumes = (
         part(volume, "spec").get("storageClassName")
         for volume in snapshot.of("PersistentVolume").values()
@@ -109,7 +109,7 @@ def _who_needs(uses: Uses) -> str:
 
 
 def _unmet(snapshot: Snapshot, rule: Rule, target: Ref, message: str, uses: Uses) -> Finding:
-    """If all references are optional, the finding is only a suspect on the path of a failure."""
+    """Build the finding for a broken reference. It is only a suspect if all references are optional."""
     required = _required(uses)
     named = required or uses
     users = tuple(dict.fromkeys(user for user, _ in named))
@@ -132,9 +132,9 @@ def _unmet(snapshot: Snapshot, rule: Rule, target: Ref, message: str, uses: Uses
         needed_by=dict.fromkeys(user for user, _ in uses),
         latent=not any(reference.need == "now" or not _runs(snapshot, user) for user, reference in required),
         suspect=not required,
-        # A claim that names what does not exist has never been bound.
+        # A PVC that refers to a missing object has never been bound.
         since=created(snapshot.get(users[0])) if users[0].kind == "PersistentVolumeClaim" else "",
-        # What a controller writes may yet come.
+        # A controller may still write the key.
         permanent=rule is KEY_NOT_FOUND and not makers,
     )
 
@@ -150,9 +150,18 @@ def _offered_ports(service: JsonObject) -> list[str]:
     return [str(value) for port in ports for value in (port["port"], port.get("name")) if value]
 
 
+def _describe_ports(service: JsonObject) -> str:
+    """List each port of a Service once, with its name: "8080 (http) and 9090"."""
+    descriptions: list[str] = []
+    for port in parts(service, "spec", "ports"):
+        number, name = str(port["port"]), port.get("name")
+        descriptions.append(f"{number} ({name})" if name and name != number else number)
+    return listed([*dict.fromkeys(descriptions)])
+
+
 def lacks_port(service: JsonObject, reference: Reference) -> bool:
     """Whether a reference names a port that its Service does not have."""
-    # A headless Service is only a name for its pods, on any port.
+    # Clients of a headless Service connect directly to its pods, on any port.
     direct = part(service, "spec").get("clusterIP") == "None" and reference.need == "perhaps"
     offered = _offered_ports(service)
     return bool(reference.port and offered) and str(reference.port) not in offered and not direct
@@ -165,9 +174,9 @@ def _absent_ports(service: Ref, item: JsonObject, uses: Uses) -> Iterator[Findin
             yield Finding.of(
                 SERVICE_PORT_NOT_FOUND,
                 user,
-                f"{reference.where} uses port {reference.port} of {service}, "
-                f"which has only {listed(_offered_ports(item))}",
-                remediation=f"Name a port of {service}, or add this one to it.",
+                f"{reference.where} points to port {reference.port}, "
+                f"but {service} only exposes {_describe_ports(item)}",
+                remediation=f"Use a port that {service} exposes, or add this port to the Service.",
                 check="other" if optional else None,
                 related=(service,),
                 suspect=optional,

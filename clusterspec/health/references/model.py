@@ -8,7 +8,7 @@ from typing import Literal
 from clusterspec.findings.ref import Ref
 
 Need = Literal["now", "start", "perhaps"]
-"""When a target is needed: all the time; at the next start or renewal; or it is optional, or may be an output."""
+"""When a target is needed: always ("now"), at the next start or renewal, or possibly never ("perhaps")."""
 Role = Literal[
     "",
     "certificate",  # the Secret that a route serves
@@ -24,24 +24,24 @@ Role = Literal[
     "pull-secret",
     "peers",  # the Service that names the pods of a StatefulSet
 ]
-"""What a target is to the object that names it, where a rule depends on that."""
+"""The purpose of a reference, for rules that depend on it."""
 SUPPLIERS = frozenset[Role]({"issuer", "store"})
-"""What an object gets its content from."""
+"""Roles of targets that supply an object's content."""
 
 
 @dataclass(frozen=True, slots=True)
 class Reference:
-    """What an object names in one of its fields.
+    """A reference from one field of an object to another object.
 
     Attributes:
         target: the object that is named; it may not exist.
-        where: the field, in words for a message. Code decides by the other attributes.
+        where: a description of the field, for messages only. Logic must use the other attributes.
         need: when the target is needed.
-        key: of a Secret or a ConfigMap.
-        port: of a Service.
-        host: of a route's rule or certificate.
-        path: of a route's rule.
-        role: what the target is to the object.
+        key: the referenced Secret or ConfigMap key.
+        port: the referenced Service port.
+        host: the hostname of the route rule or certificate.
+        path: the path of the route rule.
+        role: the purpose of the reference.
         volume: the name of the pod's volume that is made from the target.
 
     """

@@ -1,4 +1,4 @@
-"""What a pod, or the pods of a workload, refer to."""
+"""Extract the references of pods and workloads."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def of_workload(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Refe
         yield from of_pod(snapshot, ref.namespace, template(item))
     yield from of_present_pods(snapshot, ref)
     if ref.kind == "StatefulSet" and (name := part(item, "spec").get("serviceName")):
-        # Only peers need the names that it gives them.
+        # Only peers need the per-pod DNS names that the Service provides.
         need = "start" if desired(ref, item) > 1 else "perhaps"
         yield Reference(Ref("Service", ref.namespace, name), "its serviceName", need, role="peers")
 
@@ -45,7 +45,7 @@ def _is_active(ref: Ref, item: JsonObject) -> bool:
 
 
 def of_present_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Reference]:
-    """Yield what the template does not tell: the claims of a StatefulSet, and all of a pod that may differ from it."""
+    """Yield references that are not in the template: StatefulSet PVCs, and those of pods that may differ."""
     item = snapshot.get(workload)
     spec = table(item, "spec")
     keeps_old_pods = spec.get("paused") is True or table(spec, "updateStrategy").get("type") == "OnDelete"
@@ -84,7 +84,7 @@ def _claims(namespace: str, spec: JsonObject) -> Iterator[Reference]:
 
 def _of_reading(snapshot: Snapshot, namespace: str, reading: Reading) -> Iterator[Reference]:
     """Yield a Secret or ConfigMap that a pod reads, and the Services that such a ConfigMap names."""
-    # Kubernetes publishes it for the account's token.
+    # Kubernetes creates this ConfigMap itself for the ServiceAccount token volume.
     if reading.name == "kube-root-ca.crt":
         return
     volume = "" if reading.how == "variable" else reading.volume

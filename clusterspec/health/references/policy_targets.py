@@ -18,7 +18,7 @@ TARGET_NOT_FOUND = Rule(
     "TargetNotFound",
     summary="The `targetRef` of a policy names an object that does not exist, so the policy has no effect.",
     remediation="Correct the name in its targetRef.",
-    failing="A SecurityPolicy asks for a login on the HTTPRoute `shop-app`, and the route is called `shop`.",
+    failing="A SecurityPolicy requires a login on the HTTPRoute `shop-app`, and the route is called `shop`.",
     harmless="The snapshot has no HTTPRoutes at all, so the target is unknown.",
     check="references",
     grace=90,
@@ -43,11 +43,11 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         elif not written and (
             missed := _nothing_selected(snapshot, ref, tables(spec.get("targetSelectors")))
         ):
-            yield _finding(snapshot, ref, missed, "Correct the selector, or label what it is meant for.")
+            yield _finding(snapshot, ref, missed, "Correct the selector, or label the intended targets.")
 
 
 def _absent_sections(snapshot: Snapshot, policy: Ref, written: list[JsonObject]) -> Iterator[str]:
-    """A section is a listener of a Gateway, a rule of a route, or a port of a Service."""
+    """Describe each sectionName that matches no Gateway listener, route rule or Service port."""
     for named in written:
         target, section = _target(snapshot, policy, named), named.get("sectionName")
         if target and target in snapshot.objects and section and (field := _SECTIONS.get(target.kind)):
@@ -55,7 +55,7 @@ def _absent_sections(snapshot: Snapshot, policy: Ref, written: list[JsonObject])
                 str(entry.get("name")) for entry in tables(table(snapshot.get(target), "spec").get(field))
             ]
             if section not in names:
-                yield f"it has no effect on {target}, which lacks its section {section}"
+                yield f"it has no effect on {target}, which has no section {section}"
 
 
 def _nothing_selected(snapshot: Snapshot, policy: Ref, selectors: list[JsonObject]) -> str:
@@ -77,7 +77,10 @@ def _finding(snapshot: Snapshot, policy: Ref, message: str, remediation: str) ->
 
 
 def _target(snapshot: Snapshot, policy: Ref, named: JsonObject) -> Ref | None:
-    """Without a group, a kind may be an operator's word for something that is no object, as Kuma's are."""
+    """Resolve a targetRef to an object.
+
+    A kind without an API group is skipped, because it may not be a Kubernetes kind (as in Kuma).
+    """
     kind, name = named.get("kind"), named.get("name")
     has_group = "group" in named or "apiVersion" in named or kind in ("Service", "Gateway")
     if not (isinstance(kind, str) and isinstance(name, str) and name and has_group):
@@ -94,7 +97,7 @@ def _without_target(snapshot: Snapshot, ref: Ref, absent: list[Ref], *, has_othe
     names = [other.name for other in snapshot.of(first.kind, first.namespace)]
     alike = difflib.get_close_matches(first.name, names, 1)
     hint = f"; there is {first.kind} {alike[0]}" if alike else ""
-    # A policy that is in force elsewhere may name what has been removed, and an autoscaler protects nothing.
+    # Only warn if a policy still applies to another target, or the object is not a policy (such as an autoscaler).
     protects_nothing = ref.kind.partition(".")[0].endswith("Policy") and (bool(alike) or not has_other)
     return Finding.of(
         TARGET_NOT_FOUND,

@@ -1,1 +1,1 @@
-"""Scheduling."""
+"""Checks for pods that cannot be scheduled now, or could not be rescheduled."""

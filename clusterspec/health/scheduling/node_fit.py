@@ -22,9 +22,9 @@ STATE_TAINTS = (
     "karpenter.sh/",
     "ToBeDeletedByClusterAutoscaler",
 )
-"""The beginnings of taints that tell the state of a node, and no decision about its use."""
+"""Prefixes of taints that reflect a node's state rather than an administrator's decision."""
 CONTROL_PLANE_ROLES = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
-"""The two that Kubernetes itself has used; `node_roles` knows the others."""
+"""The role labels that upstream Kubernetes has used; `nodes.roles` recognizes the others."""
 # ebs.csi.aws.com/agent-not-ready
 _NOT_STARTED = re.compile(r"(?i)not-?ready$|uninitialized$")
 _CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}
@@ -36,13 +36,13 @@ def node_of(pod: JsonObject) -> Ref:
 
 
 def claims_of(namespace: str, spec: JsonObject) -> list[Ref]:
-    """Return the claims among the volumes of a pod's specification."""
+    """Return the PVCs among the volumes of a pod spec."""
     names = (part(volume, "persistentVolumeClaim").get("claimName") for volume in parts(spec, "volumes"))
     return [Ref("PersistentVolumeClaim", namespace, name) for name in names if name]
 
 
 def volume_of(snapshot: Snapshot, claim: Ref) -> Ref:
-    """Return the volume of a claim; its name is "" if the claim has none."""
+    """Return a PVC's PersistentVolume; its name is "" if the PVC is unbound."""
     return Ref("PersistentVolume", "", part(snapshot.get(claim), "spec").get("volumeName", ""))
 
 
@@ -71,22 +71,22 @@ def eligible(snapshot: Snapshot, namespace: str, spec: JsonObject) -> list[Ref]:
 
 
 def would_take(node: JsonObject, spec: JsonObject) -> bool:
-    """Whether the taints and the size of a node would let a pod run there, if the node were open and empty."""
+    """Whether the taints and the size of a node would let a pod run there, if the node were schedulable and empty."""
     return not deliberate_taints(node, spec) and has_room(node, spec)
 
 
 def tolerates_all(node: JsonObject, spec: JsonObject) -> bool:
-    """Whether no taint keeps a pod off a node, not even one of its state."""
+    """Whether a pod tolerates all of a node's taints, including state taints."""
     return not _untolerated(node, spec)
 
 
 def deliberate_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
-    """Return the taints that somebody has given a node, and that keep a pod off it."""
+    """Return the administrator-set taints that keep a pod off a node."""
     return [taint for taint in _untolerated(node, spec) if not tells_state(taint["key"])]
 
 
 def state_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
-    """Return the taints that tell the state of a node, and that keep a pod off it."""
+    """Return the state taints, such as not-ready, that keep a pod off a node."""
     return [taint for taint in _untolerated(node, spec) if tells_state(taint["key"])]
 
 
@@ -96,7 +96,7 @@ def tells_state(key: str) -> bool:
 
 
 def closed_since(node: JsonObject, spec: JsonObject) -> str | None:
-    """Return since when a cordon or its state has kept a pod off a node: "" if unknown, None if the node is open."""
+    """Return since when a cordon or node state has excluded a pod: "" if unknown, None if schedulable."""
     ready = condition(node, "Ready")
     times = [taint.get("timeAdded") or "" for taint in state_taints(node, spec)]
     if ready.get("status") != "True":

@@ -1,4 +1,4 @@
-"""What keeps a pod off the nodes: by the Node objects where they tell, and otherwise by the scheduler's words."""
+"""Explain why a pod fits no node, from the Node objects or else from the scheduler's message."""
 
 from __future__ import annotations
 
@@ -29,29 +29,32 @@ VOLUME_NODE_CONFLICT = Rule(
 )
 
 _JUST_BEFORE_SECONDS = 900
-"""A node that closed so shortly before a pod began to wait has displaced it; eviction alone takes five minutes."""
+"""A node that became unschedulable this shortly before a pod went Pending has displaced the pod.
+
+Eviction alone takes five minutes.
+"""
 _CLOCK_SLACK_SECONDS = 60
 _REQUIRED = ("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
 
 
 @dataclass(frozen=True, slots=True)
 class Obstacle:
-    """A kind of reason for which a node is ruled out. pattern: of the scheduler's words for it."""
+    """A category of scheduling failure. `pattern` matches it in the scheduler's message."""
 
     pattern: str
     remediation: str
 
 
 # pod has unbound immediate PersistentVolumeClaims
-CLAIM = Obstacle(r"persistentvolumeclaim|persistent volumes to bind|volumebinding", "Get its claim bound.")
+CLAIM = Obstacle(r"persistentvolumeclaim|persistent volumes to bind|volumebinding", "Find out why its PVC is not bound.")
 # 3 Insufficient memory
-ROOM = Obstacle(r"insufficient|too many pods", "Lower its requests, or add room on a node.")
+ROOM = Obstacle(r"insufficient|too many pods", "Lower its requests, or add node capacity.")
 # 2 node(s) didn't match pod anti-affinity rules
 _SPREAD = Obstacle(
     r"anti-affinity|topology spread", "Lower its replicas, relax the rule that spreads them, or add a node."
 )
 # 1 node(s) didn't have free ports for the requested pod ports
-_PORT = Obstacle(r"free ports", "Free its host port, or replace its pods by the strategy Recreate.")
+_PORT = Obstacle(r"free ports", "Free its host port, or use the Recreate strategy.")
 # 1 node(s) didn't match pod affinity rules
 _NEIGHBOUR = Obstacle(r"pod affinity", "Start the pod that its podAffinity asks for, or correct that rule.")
 # 2 node(s) had volume node affinity conflict
@@ -71,14 +74,17 @@ _UNSEEN_LABELS = Obstacle(
 _OF_OTHER_PODS = (ROOM, _SPREAD, _PORT, _NEIGHBOUR)
 _OF_THE_NODE = (_SELECTOR, _TAINT, _CLOSED)
 _MOST_TELLING_FIRST = (CLAIM, *_OF_OTHER_PODS, _UNKNOWN, VOLUME, *_OF_THE_NODE)
-"""The scheduler names the first filter that a node fails, so a late filter is about the nodes that came nearest."""
+"""Most informative first: the scheduler reports each node's first failed filter, so later is closer."""
 _NAMED_TAINT = re.compile(r"taint \{([^:}]+): ?([^}]*)\}")
 _COUNTED_NODES = re.compile(r"\d+/(\d+) nodes")
 
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """facts: for a message, the most telling first. closed: the nodes whose state is the cause."""
+    """The explanation of an unschedulable pod.
+
+    facts: message fragments, most informative first. closed: the unschedulable nodes that are the cause.
+    """
 
     obstacle: Obstacle
     facts: Sequence[str]
@@ -86,11 +92,11 @@ class Verdict:
 
 
 def verdict(snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, since: str) -> Verdict:
-    """Return why no node takes a pod. message: the scheduler's. since: when the pod began to wait."""
+    """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending."""
     reasons, nodes = _reasons(message), _Nodes(snapshot, namespace, spec)
     said = reasons[0][0]
     counted = _COUNTED_NODES.search(message)
-    # A node that the scheduler has found full may be one that a file lacks.
+    # A dump may omit the node that the scheduler found full.
     lacks_nodes = said in _OF_OTHER_PODS and counted and int(counted[1]) > len(snapshot.of("Node"))
     if said is CLAIM or not snapshot.of("Node"):
         return _by_words(spec, reasons)
@@ -102,7 +108,7 @@ def verdict(snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, 
             taints = nodes.only_taints()
             said, told = _TAINT if taints else ROOM, [*taints, *told]
         elif said in _OF_THE_NODE:
-            # The objects contradict it: it is outdated, or the scheduler has rules of its own.
+            # The Node objects contradict the message: it is outdated, or the scheduler has custom rules.
             said, told = _UNKNOWN, [text for _, text in reasons]
         facts = [", ".join(told)]
         facts += _selector(spec) if any(kind is _SELECTOR for kind, _ in reasons) else ()
@@ -115,7 +121,10 @@ def verdict(snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, 
 
 
 def _by_words(spec: JsonObject, reasons: Sequence[tuple[Obstacle, str]]) -> Verdict:
-    """Without the nodes, a taint may be the control plane's, or that of a node which the pod does not select."""
+    """Explain the failure from the scheduler's message alone.
+
+    A reported taint may then belong to the control plane, or to a node that the pod does not select.
+    """
     obstacle, kinds = reasons[0][0], {kind for kind, _ in reasons}
     told = [text for kind, text in reasons if kind is not _CLOSED or obstacle is _CLOSED]
     if obstacle in {_SELECTOR, _TAINT} and _TAINT in kinds and _wishes(spec):
@@ -127,7 +136,7 @@ def _by_words(spec: JsonObject, reasons: Sequence[tuple[Obstacle, str]]) -> Verd
 
 
 def _reasons(message: str) -> list[tuple[Obstacle, str]]:
-    """Return the parts of the scheduler's message, the most telling first.
+    """Return the parts of the scheduler's message, most informative first.
 
     0/4 nodes are available: 1 node(s) were unschedulable, 3 Insufficient memory. preemption: 0/4 nodes are …
     """
@@ -150,7 +159,7 @@ def _selector(spec: JsonObject) -> list[str]:
 
 
 def _wishes(spec: JsonObject) -> list[str]:
-    """Return its nodeSelector and its required node affinity, in words."""
+    """Describe a pod's nodeSelector and required node affinity."""
     terms = (
         " and ".join(map(_expression, (*parts(term, "matchExpressions"), *parts(term, "matchFields"))))
         for term in parts(spec, *_REQUIRED, "nodeSelectorTerms")
@@ -165,7 +174,7 @@ def _expression(expression: JsonObject) -> str:
 
 
 def _without_exclusions(spec: JsonObject) -> JsonObject:
-    """Return what a pod asks of a node, without what it only avoids."""
+    """Return a pod's node constraints without the NotIn and DoesNotExist terms."""
     terms = [
         {
             field: [one for one in parts(term, field) if one.get("operator") not in {"NotIn", "DoesNotExist"}]
@@ -185,14 +194,14 @@ def _names(nodes: Sequence[Ref]) -> str:
 
 
 class _Nodes:
-    """The nodes of a snapshot, as they are to one pod.
+    """The nodes of a snapshot, classified by whether one pod can run on them.
 
     Attributes:
-        selected: those that match its nodeSelector and affinity.
-        eligible: those of them from which its volumes can be used.
-        fitting: those of them that are open and whose taints it tolerates.
-        closed: the eligible ones that would take it but for their state, with the time since when; "" if unknown.
-        usable: all that are open, but for a control plane whose taint it does not tolerate.
+        selected: nodes that match the pod's nodeSelector and affinity.
+        eligible: selected nodes that can access the pod's volumes.
+        fitting: eligible nodes that are schedulable and whose taints the pod tolerates.
+        closed: eligible nodes that only their state excludes, each with its start time ("" if unknown).
+        usable: all schedulable nodes, except control-plane nodes with an untolerated taint.
 
     """
 
@@ -215,11 +224,11 @@ class _Nodes:
         }
 
     def closed_to_blame(self, since: str) -> list[Ref]:
-        """Return the closed nodes that closed just before the pod began to wait, or without which it has none."""
+        """Return the unschedulable nodes that displaced the pod, or that are its only option."""
         age = self._snapshot.age
         has_another = any(node_fit.has_room(self._snapshot.get(ref), self._spec) for ref in self.fitting)
         asked = set(node_fit.selected(self._snapshot, _without_exclusions(self._spec)))
-        # Those that only its volume rules out are no alternative.
+        # Nodes that cannot access the pod's volume are not an alternative.
         far = set(self.selected).difference(self.eligible)
         others = self.usable - far
         only_reserved = self.reserved.issuperset(self.eligible)
@@ -227,7 +236,7 @@ class _Nodes:
         def is_needed(ref: Ref, time: str) -> bool:
             is_cordon = self._state(ref) == "cordoned"
             if ref in self.reserved:
-                # It is often cordoned for good, so whatever is wrong with the other nodes comes first.
+                # A control-plane node is often cordoned permanently, so problems of other nodes take priority.
                 return only_reserved and not has_another and not (is_cordon and others)
             # A cordon of unknown age may be as old as the cluster, unless the pod asks for just such a node.
             return not has_another and (bool(time) or not is_cordon or others.isdisjoint(asked))
@@ -239,7 +248,7 @@ class _Nodes:
         ]
 
     def ruled_out(self) -> tuple[Obstacle, list[str]]:
-        """Return what rules out the nodes that came nearest, when none is fitting."""
+        """Return the obstacle that excludes the closest candidates when no node fits."""
         if not self.selected:
             return _SELECTOR, [*_wishes(self._spec), self._unmatched()]
         if not self.eligible:
@@ -251,7 +260,7 @@ class _Nodes:
         return self._all_closed()
 
     def only_taints(self) -> list[str]:
-        """Return the taints of the open workers that nothing else rules out."""
+        """Return the taints of the schedulable workers that nothing else rules out."""
         nodes = (ref for ref in self.eligible if ref in self.usable)
         return [
             *self._untolerated(
@@ -263,9 +272,9 @@ class _Nodes:
         workers = [ref for ref in self.eligible if ref not in self.reserved]
         facts = [*self._untolerated(workers), *self.states(workers)]
         if not workers:
-            facts.append(f"the control plane ({_names(self.eligible)}) is closed to it")
+            facts.append(f"the control plane ({_names(self.eligible)}) does not accept it")
         if set(self.selected).intersection(self.usable):
-            return _UNKNOWN, ["its volumes are on no open node", *facts]
+            return _UNKNOWN, ["its volumes are on no schedulable node", *facts]
         if self.usable:
             return _SELECTOR, [*_wishes(self._spec), f"that rules out {_names(sorted(self.usable))}", *facts]
         return _UNKNOWN if workers else _NO_WORKER, facts
@@ -286,12 +295,12 @@ class _Nodes:
             yield f"{_names(refs)} {'have' if len(refs) > 1 else 'has'} the untolerated taint {taint}"
 
     def too_small(self, nodes: Sequence[Ref]) -> str:
-        """Return that these nodes could not hold it even if they were empty."""
+        """Describe the resources that these nodes could not provide even if they were empty."""
         lacking = {name for ref in nodes for name in node_fit.lacking(self._snapshot.get(ref), self._spec)}
         return f"it requests more {listed(sorted(lacking))} than there is on {_names(nodes)}"
 
     def states(self, nodes: Sequence[Ref]) -> list[str]:
-        """Return why those of these nodes that are closed are so."""
+        """Describe the state of each unschedulable node among `nodes`."""
         by_state = defaultdict[str, list[Ref]](list)
         for ref in nodes:
             by_state[self._state(ref)].append(ref)
@@ -308,4 +317,4 @@ class _Nodes:
             return "not Ready"
         keys = [taint["key"] for taint in node_fit.state_taints(node, self._spec)]
         others = [key for key in keys if not key.endswith("/unschedulable")]
-        return f"closed by the taint {others[0]}" if others else "cordoned"
+        return f"blocked by the taint {others[0]}" if others else "cordoned"

@@ -1,4 +1,4 @@
-"""Why a pod has no node."""
+"""Explain why a pod has not been scheduled."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ UNSCHEDULABLE = Rule(
     "Unschedulable",
     summary="The scheduler finds no node for a pod.",
     remediation="",
-    failing="Every node that takes pods lacks the memory that a pod requests.",
+    failing="Every schedulable node lacks the memory that a pod requests.",
     harmless="A pod has waited for its new volume for ten seconds.",
     check="workloads",
     grace=45,
@@ -30,7 +30,7 @@ UNSCHEDULABLE = Rule(
 )
 NOT_SCHEDULED = Rule(
     "NotScheduled",
-    summary="A pod has no node, and its scheduler has said nothing of it.",
+    summary="A pod is not scheduled, and its scheduler has not reported a reason.",
     remediation="Start this scheduler, or correct schedulerName.",
     failing="A pod names a scheduler that does not run.",
     harmless="The pod is five seconds old.",
@@ -41,7 +41,7 @@ NOT_SCHEDULED = Rule(
 SCHEDULING_GATED = Rule(
     "SchedulingGated",
     summary="A scheduling gate has held back a pod of a workload for an hour.",
-    remediation="Look at the controller that is to remove the gate.",
+    remediation="Check the controller that should remove the gate.",
     failing="The pod of a Deployment has been gated for a day.",
     harmless="The pod of a Job waits in a queue.",
     check="workloads",
@@ -51,8 +51,8 @@ SCHEDULING_GATED = Rule(
 )
 SCHEDULER_DOWN = Rule(
     "SchedulerDown",
-    summary="The cluster's scheduler looks at no new pod.",
-    remediation="Check that kube-scheduler runs and leads: `kubectl get lease kube-scheduler -n kube-system -o yaml`",
+    summary="The default scheduler is not processing new pods.",
+    remediation="Check that kube-scheduler is running and has a leader: `kubectl get lease kube-scheduler -n kube-system -o yaml`",
     failing="The pods of two Deployments have had no condition PodScheduled for ten minutes.",
     harmless="The only such pod is five seconds old.",
     check="workloads",
@@ -62,7 +62,7 @@ SCHEDULER_DOWN = Rule(
 
 __all__ = ["SCHEDULER", "adrift", "homes", "unscheduled"]
 SCHEDULER = Ref("Lease", "kube-system", "kube-scheduler")
-"""Stands for the cluster's own scheduler, which may be several pods or none."""
+"""Represents the default scheduler, which may run as several pods or outside the cluster."""
 _DEFAULT_SCHEDULER = "default-scheduler"
 
 
@@ -92,7 +92,7 @@ def _not_looked_at(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject)
     spec, since = part(pod, "spec"), created(pod)
     young = snapshot.age(since) < NOT_SCHEDULED.grace
     scheduler = spec.get("schedulerName") or _DEFAULT_SCHEDULER
-    message = f"the scheduler {scheduler} has not looked at pod {ref.name}"
+    message = f"the scheduler {scheduler} has not processed pod {ref.name}"
     # The scheduler writes nothing while it waits for a volume on the node that it has chosen.
     because = [claim for claim in node_fit.claims_of(ref.namespace, spec) if _is_awaited(snapshot.get(claim))]
     remediation = None
@@ -107,7 +107,7 @@ def _not_looked_at(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject)
         yield Finding.of(
             SCHEDULER_DOWN,
             SCHEDULER,
-            f"the scheduler has looked at no new pod since {since or 'some time ago'}",
+            f"the scheduler has processed no new pod since {since or 'some time ago'}",
             related=(workload,),
             because=snapshot.derived(Pods).labelled("kube-system", {"component": "kube-scheduler"}),
             needed_by=(workload,),
@@ -135,7 +135,10 @@ def _has_scheduled_since(snapshot: Snapshot, since: str) -> bool:
 
 
 def _seconds_since_last_decision(snapshot: Snapshot) -> float:
-    """Of the default scheduler. The kubelet writes the same condition for pods that came with a node."""
+    """Return the age of the newest pod that the default scheduler has processed.
+
+    Static pods are excluded, because the kubelet sets PodScheduled on them.
+    """
     decided = (
         created(pod)
         for pod in snapshot.of("Pod").values()
@@ -164,7 +167,7 @@ def _rejected(snapshot: Snapshot, workload: Ref, ref: Ref, said: JsonObject) -> 
     if conflict:
         remediation = obstacles.VOLUME.remediation
     elif closed:
-        remediation = f"Find out why it takes no pods: `{closed[0].kubectl('describe')}`"
+        remediation = f"Find out why the node is unschedulable: `{closed[0].kubectl('describe')}`"
     else:
         remediation = obstacle.remediation or f"Read its Events: `{ref.kubectl('describe')}`"
 
@@ -182,7 +185,7 @@ def _rejected(snapshot: Snapshot, workload: Ref, ref: Ref, said: JsonObject) -> 
     return Finding.of(
         VOLUME_NODE_CONFLICT if conflict else UNSCHEDULABLE,
         workload,
-        f"no node takes pod {ref.name}: {'; '.join(facts)}",
+        f"no node can run pod {ref.name}: {'; '.join(facts)}",
         of_condition(ref, said),
         remediation=remediation,
         related=(ref, *local, *(node_fit.volume_of(snapshot, claim) for claim in local)),

@@ -1,4 +1,4 @@
-"""The next pods of a snapshot's workloads."""
+"""The pod templates of a snapshot's workloads."""
 
 from __future__ import annotations
 

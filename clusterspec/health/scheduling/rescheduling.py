@@ -1,4 +1,4 @@
-"""Whether pods would find a node again, and what the loss of one node takes along."""
+"""Simulate whether pods could be rescheduled, and the effects of losing one node."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ NEXT_ROLLOUT_BLOCKED = Rule(
 RESIZE_INFEASIBLE = Rule(
     "ResizeInfeasible",
     summary="The kubelet refuses to resize a pod in place, so it keeps its former resources.",
-    remediation="Ask for less, or set the resources in the pod template and let the pod move.",
+    remediation="Lower the requests, or set the resources in the pod template and let the pod move.",
     failing="A pod was resized to more memory than its node has.",
     harmless="A resize is only deferred until its node has room.",
     check="scheduling",
@@ -45,8 +45,8 @@ RESIZE_INFEASIBLE = Rule(
 ALL_ON_ONE_NODE = Rule(
     "AllOnOneNode",
     summary="All pods of a replicated workload, or of the cluster's DNS, are on one of several nodes.",
-    remediation="Spread its pods by topologySpreadConstraints, and restart it.",
-    failing="Both pods of a Deployment are on the same of two nodes.",
+    remediation="Spread its pods with topologySpreadConstraints, and restart it.",
+    failing="Both pods of a Deployment are on the same node in a two-node cluster.",
     harmless="Both pods of a Deployment are on the only node.",
     check="spreading",
     needs=("Node", "Pod"),
@@ -54,8 +54,8 @@ ALL_ON_ONE_NODE = Rule(
 )
 QUORUM_ON_ONE_NODE = Rule(
     "QuorumOnOneNode",
-    summary="One node has so many pods of a StatefulSet that the others are no majority.",
-    remediation="Spread its pods by topologySpreadConstraints, and restart it.",
+    summary="Losing one node would leave a StatefulSet without a majority of its pods.",
+    remediation="Spread its pods with topologySpreadConstraints, and restart it.",
     failing="Two of three pods are on one node.",
     harmless="Three pods are on three nodes.",
     check="spreading",
@@ -64,8 +64,8 @@ QUORUM_ON_ONE_NODE = Rule(
 )
 NEXT_POD_UNSCHEDULABLE = Rule(
     "NextPodUnschedulable",
-    summary="No node would accept the next pod of a workload, by the filters of the scheduler.",
-    remediation="Give a node what the pod asks for, or change its template.",
+    summary="According to the scheduler's filters, no node would accept a workload's next pod.",
+    remediation="Provide a node that meets the pod's requirements, or change the pod template.",
     failing="A CronJob selects a label that no node has.",
     harmless="A workload runs on tainted nodes, and its RuntimeClass adds the toleration.",
     check="scheduling",
@@ -74,10 +74,10 @@ NEXT_POD_UNSCHEDULABLE = Rule(
 )
 NO_SPARE_CAPACITY = Rule(
     "NoSpareCapacity",
-    summary="The other nodes have no room for the pods of a node.",
+    summary="If one node fails, the other nodes lack the capacity for its pods.",
     remediation="Add capacity, or lower the requests.",
-    failing="Each of two nodes has a pod that asks for three quarters of its memory.",
-    harmless="Such a pod is tied to its node, and was never promised another.",
+    failing="Each of two nodes has a pod that requests three quarters of its memory.",
+    harmless="The pod is pinned to its node and is not expected to move.",
     check="spreading",
     needs=("Node", "Pod"),
     permanent=True,
@@ -88,7 +88,7 @@ _AUTOSCALER_STATUS = Ref("ConfigMap", "kube-system", "cluster-autoscaler-status"
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield those that every check looks for; a scenario asks for the others."""
+    """Yield the scheduling findings that are always checked. The remaining rules run only in a scenario."""
     yield from unschedulable(snapshot)
     yield from infeasible_resizes(snapshot)
 
@@ -125,7 +125,7 @@ def unschedulable(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _can_be_simulated(snapshot: Snapshot, workload: Ref, template: Template) -> bool:
-    """Whether the snapshot has all that the scheduler would read. Of a pod that waits already, it has said why."""
+    """Whether the snapshot has all scheduler inputs and no pod is Pending (which is reported elsewhere)."""
     pods = [pod for _, pod in snapshot.derived(Pods).alive(workload)]
     homes = (Ref("Node", "", pod["spec"]["nodeName"]) for pod in pods if occupies_node(pod))
     runtime_class = template.spec.get("runtimeClassName")
@@ -182,7 +182,7 @@ def _stranded(snapshot: Snapshot, node: Ref, taint: str, workloads: Sequence[Ref
     if taint == scheduler.CORDONED:
         remediation = roles.advice_on_cordon(snapshot, node)
     elif node_fit.tells_state(taint.removeprefix(scheduler.TAINT)):
-        remediation = f"Find out why it takes no pods: `{node.kubectl('describe')}`"
+        remediation = f"Find out why the node is unschedulable: `{node.kubectl('describe')}`"
     else:
         remediation = roles.advice_on_taint(snapshot, node)
     return Finding.of(
@@ -213,7 +213,7 @@ def infeasible_resizes(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def lost_with_one_node(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the replicated workloads that one node takes along, and the nodes whose pods have no room elsewhere."""
+    """Report replicated workloads that depend on one node, and nodes whose pods would not fit elsewhere."""
     present = [node for node in snapshot.of("Node") if not is_away(snapshot, node)]
     movable = defaultdict[str, list[tuple[Ref, Pod]]](list)
     for workload, template in snapshot.derived(pod_templates).items():
@@ -231,7 +231,7 @@ def lost_with_one_node(snapshot: Snapshot) -> Iterator[Finding]:
             movable[node.name], key=lambda pair: -pair[1].requests.get("memory", 0)
         ):
             reasons = cluster.place(successor)
-            # A pod that is tied to its node was never promised another one.
+            # Only lack of capacity counts: a pod that is pinned to its node is not expected to move.
             if any(reason.startswith(scheduler.INSUFFICIENT) for reason in reasons.values()):
                 homeless.append(Evidence(str(workload), _by_reason(reasons)))
         if homeless:
@@ -241,12 +241,12 @@ def lost_with_one_node(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _concentrated(workload: Ref, template: Template, own: Sequence[JsonObject]) -> Iterator[Finding]:
     nodes, replicas = Counter(pod["spec"]["nodeName"] for pod in own), template.replicas
-    # Several replicas are a promise; so is the cluster's DNS, which everything needs.
+    # High availability is expected of workloads with several replicas, and of the cluster DNS.
     if not nodes or (replicas <= 1 and labels(template.pod).get("k8s-app") != "kube-dns"):
         return
     node, most = nodes.most_common(1)[0]
     if len(nodes) == 1:
         yield Finding.of(ALL_ON_ONE_NODE, workload, f"it has {counted(most, 'pod')}, all on the node {node}")
     elif workload.kind == "StatefulSet" and replicas >= _SMALLEST_QUORUM and replicas - most <= replicas // 2:
-        message = f"{most} of its {replicas} pods are on the node {node}: the others are no majority"
+        message = f"{most} of its {replicas} pods are on the node {node}: the others are not a majority"
         yield Finding.of(QUORUM_ON_ONE_NODE, workload, message)

@@ -1,1 +1,1 @@
-"""The values of Secrets, and their stores."""
+"""Checks for Secret values and secret stores."""

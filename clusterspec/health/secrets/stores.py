@@ -1,4 +1,4 @@
-"""Stores of External Secrets at which no controller has looked."""
+"""Find External Secrets stores that no controller has validated."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from clusterspec.kube.conditions import condition
 
 STORE_NOT_VALIDATED = Rule(
     "StoreNotValidated",
-    summary="A SecretStore or ClusterSecretStore has no condition Ready: no controller has looked at it.",
+    summary="A SecretStore or ClusterSecretStore has no Ready condition, so no controller has validated it.",
     remediation="Check that External Secrets runs, and that it serves the class in spec.controller.",
-    failing="A store of an hour ago has no status.",
-    harmless="A store of ten seconds ago has no status.",
+    failing="A store created an hour ago has no status.",
+    harmless="A store created ten seconds ago has no status.",
     check="stores",
     grace=90,
     needs=("SecretStore", "ClusterSecretStore"),
@@ -24,7 +24,7 @@ STORE_NOT_VALIDATED = Rule(
 
 
 def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield the stores of which no controller has said whether they work."""
+    """Report stores that have no Ready condition."""
     reported = {finding.object for finding in known if finding.check == "conditions"}
     for kind in SCENARIOS["stores"].kinds:
         for ref, store in snapshot.of(kind).items():
@@ -33,7 +33,7 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Fi
                 yield Finding.of(
                     STORE_NOT_VALIDATED,
                     ref,
-                    f"it was created at {since}, and has no condition Ready",
+                    f"it was created at {since}, and has no Ready condition",
                     young=snapshot.age(since) < STORE_NOT_VALIDATED.grace,
                     since=since,
                 )

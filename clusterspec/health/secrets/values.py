@@ -1,4 +1,4 @@
-"""Values of Secrets that cannot be what was meant. A snapshot has only the name of the flaw."""
+"""Detect malformed Secret values. A snapshot records only the type of flaw, never the value."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ NOT_DECRYPTED = Rule(
 )
 NOT_RENDERED = Rule(
     "NotRendered",
-    summary="A value of a Secret that is in use is a placeholder. A program may also substitute it itself.",
-    remediation="Give the template or the substitution this variable.",
+    summary="A Secret in use contains an unsubstituted placeholder. The application may substitute it itself.",
+    remediation="Define this variable for the template or the substitution.",
     failing="A pod reads the value `${DB_PASSWORD}`.",
     harmless="The value is a script that contains a variable.",
     check="references",
@@ -39,7 +39,7 @@ NOT_DECODED = Rule(
     "NotDecoded",
     summary="A key of a Secret is named like a file of a known format, and its value is still base64.",
     remediation="Encode it only once; an ExternalSecret has `decodingStrategy: Base64` for this.",
-    failing="The mounted `store.p12` is a text in base64.",
+    failing="The mounted `store.p12` is base64 text.",
     harmless="`session.key` is a random key in base64.",
     check="references",
     level="warning",
@@ -47,8 +47,8 @@ NOT_DECODED = Rule(
 )
 EMPTY_VALUE = Rule(
     "EmptyValue",
-    summary="A variable from a Secret is empty, and the container's log complains of it or of a refused credential.",
-    remediation="Give it its value.",
+    summary="A variable from a Secret is empty, and the container logs an error about it or an authentication failure.",
+    remediation="Set a value for this key.",
     failing="API_KEY is empty, and the pod logs `API_KEY is not set`.",
     harmless="A chart leaves the credential of an unused feature empty.",
     check="references",
@@ -57,7 +57,7 @@ EMPTY_VALUE = Rule(
 )
 TRAILING_NEWLINE = Rule(
     "TrailingNewline",
-    summary="A variable from a Secret ends with a newline, and the container's log complains of it or of a refusal.",
+    summary="A variable from a Secret ends with a newline, and the container logs an error about it or an authentication failure.",
     remediation="Write it without the newline: `printf %s`.",
     failing="The password was made by `echo | base64`, and the server refuses it.",
     harmless="The program trims the value, and logs no error.",
@@ -67,9 +67,9 @@ TRAILING_NEWLINE = Rule(
 )
 ENCODED_TWICE = Rule(
     "EncodedTwice",
-    summary="A variable from a Secret is a text in base64, and the container's log complains of it or of a refusal.",
+    summary="A variable from a Secret is base64-encoded twice, and the container logs an error about it or an authentication failure.",
     remediation="Encode it only once: `stringData` takes the plain value.",
-    failing="An encoded password stands in `stringData`, and the server refuses it.",
+    failing="An encoded password is in `stringData`, and the server refuses it.",
     harmless="The value is a random key in base64.",
     check="references",
     level="warning",
@@ -77,7 +77,7 @@ ENCODED_TWICE = Rule(
 )
 
 FIELD = "flaws"
-"""Of a Secret in a snapshot: the keys that have each flaw, by the reason of its rule."""
+"""Field added to a scrubbed Secret: the affected keys, by the reason of each flaw's rule."""
 _FORMS: Mapping[Rule, re.Pattern[str]] = {
     NOT_DECRYPTED: re.compile(r"ENC\[AES256_GCM,data:"),
     # ${DB_PASSWORD}    postgres://app:<no value>@db
@@ -93,7 +93,7 @@ _DESCRIPTIONS: Mapping[Rule, str] = {
     NOT_RENDERED: "has a placeholder for which no value was substituted",
     EMPTY_VALUE: "is empty",
     TRAILING_NEWLINE: "ends with a newline",
-    ENCODED_TWICE: "is itself a text in base64",
+    ENCODED_TWICE: "is base64-encoded twice",
     NOT_DECODED: "is a file that is still encoded in base64",
 }
 _REPORTED_WITHOUT_LOG = (NOT_DECRYPTED, NOT_RENDERED, NOT_DECODED)
@@ -111,7 +111,7 @@ def flaws(plain: dict[str, str]) -> dict[str, list[str]]:
 
 
 def _hides_text(value: str) -> bool:
-    """A random key is base64 too, but of other bytes."""
+    """Whether a base64 value decodes to printable text. A random key decodes to binary data instead."""
     try:
         return base64.b64decode(value, validate=True).decode("ascii").strip().isprintable()
     except ValueError:
@@ -133,7 +133,7 @@ def _finding(
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the values in use that look wrong whatever reads them."""
+    """Report Secret values in use that are malformed regardless of the application."""
     for secret in snapshot.of("Secret"):
         for rule, key in _flawed_keys(snapshot, secret):
             if rule in _REPORTED_WITHOUT_LOG:
@@ -142,9 +142,10 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def blamed(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
-    """Yield the flawed variables of a container that its errors name, or that may be the credential that is refused.
+    """Report a container's flawed variables that its log names, or that may be the rejected credential.
 
-    A problem if the log names the variable, or if the container has no other credential. Also yields `ports.blamed`.
+    The finding is a problem if the log names the variable or the container has no other credential. The findings of
+    `port_variables` are included.
     """
     yield from port_variables.blamed(snapshot, pod, container, log)
     variables = [*_variables(snapshot, pod, container)]

@@ -1,1 +1,1 @@
-"""What the owner says of a cluster: what is expected, accepted or switched off."""
+"""User settings for health checks: expectations, accepted findings and disabled rules."""

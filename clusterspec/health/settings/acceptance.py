@@ -1,4 +1,4 @@
-"""Findings can be accepted, by object and reason or by patterns of them, with a reason and an end date."""
+"""Match findings against ``[[accepted]]`` entries, each of which has a justification and an expiry date."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 
 ACCEPTED = "an accepted finding"
-"""The name of its observation in the record of a run."""
+"""The observation name under which a run records an accepted finding."""
 F = TypeVar("F", bound=Finding)
 
 
@@ -22,34 +22,34 @@ class Acceptance(Protocol):
 
     @property
     def object(self) -> str:
-        """As a finding prints it: "Deployment shop/wiki". A ``*`` stands for any text."""
+        """The object as findings print it, such as "Deployment shop/wiki". ``*`` matches any text."""
         ...
 
     @property
     def finding(self) -> str:
-        """The reason of the finding: "CrashLoopBackOff"; likewise."""
+        """The finding's reason, such as "CrashLoopBackOff". ``*`` matches any text."""
         ...
 
     @property
     def reason(self) -> str:
-        """Why the owner accepts it."""
+        """The justification for accepting the finding."""
         ...
 
     @property
     def expires(self) -> date:
-        """The last day on which it is accepted."""
+        """The last day on which the entry applies."""
         ...
 
 
 @dataclass(frozen=True)
 class Sorted(Generic[F]):
-    """Findings by what they mean for a verdict.
+    """Findings grouped by their effect on the verdict.
 
     Attributes:
-        open: what counts.
-        accepted: each with why and until when, as a line of text.
-        warnings: what is shown and does not count.
-        matched: the `label` of each entry that has matched a finding, also after its date.
+        open: findings that fail the check.
+        accepted: accepted findings, each with its justification and expiry date as text.
+        warnings: findings that are shown but do not fail the check.
+        matched: the label of each entry that matched a finding, including expired entries.
 
     """
 
@@ -70,7 +70,7 @@ def _pieces(pattern: str) -> list[str]:
 
 
 def _fits(text: str, pattern: str) -> bool:
-    """The first place of each piece is as good as any later one, so nothing is tried twice."""
+    """Whether text matches a ``*`` pattern. Taking each piece's first occurrence avoids backtracking."""
     first, *rest = _pieces(pattern)
     if not rest or not text.startswith(first):
         return text == first and not rest
@@ -98,12 +98,12 @@ def matching(
 
 
 def why_accepted(entry: Acceptance) -> str:
-    """Return why and until when, as a line of text."""
+    """Return an entry's expiry date and justification as one line."""
     return f"accepted until {entry.expires}: {entry.reason}"
 
 
 def accept(found: Iterable[F], acceptances: Iterable[Acceptance], today: date) -> Sorted[F]:
-    """Set apart the accepted findings. One whose acceptance has ended is open, and its message says so."""
+    """Separate accepted findings from open ones. An expired acceptance is noted in the open finding."""
     acceptances = tuple(acceptances)
     still_open: list[F] = []
     accepted: list[tuple[F, str]] = []

@@ -1,4 +1,4 @@
-"""What the owner says of a cluster, and its objects cannot."""
+"""User-declared expectations that cannot be derived from the cluster's objects."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ class Expectations:
     """The keys of an inventory, or the options of a check, that rules read.
 
     Attributes:
-        optional_nodes: nodes that may be away: "laptop-*" by name, "label:KEY[=VALUE]" or "taint:KEY[=VALUE]".
+        optional_nodes: nodes that may be offline: "laptop-*" by name, "label:KEY[=VALUE]" or "taint:KEY[=VALUE]".
         idle_workloads: "namespace/name" of workloads that are meant to have no pods.
-        operator_files: the owner's own entries about operators.
+        operator_files: files with user-defined operator descriptions.
         disabled: the reasons of the rules that are switched off.
         strict: warnings count as problems.
-        promised_backups: the greatest age of a backup in seconds, by patterns of "namespace/name".
-        former_backups: for each claim or database, what has backed it up before (`backups.memory`).
+        promised_backups: the maximum age of a backup in seconds, by patterns of "namespace/name".
+        former_backups: for each PVC or database, its previously seen backup (`backups.memory`).
         failure_domains: labels of nodes; the cluster is meant to survive the loss of any one value of each.
-        before_drain: a node is about to be taken, so what would pass by itself counts too.
-        drills: how the restores of this cluster have gone (`backups.restores`).
+        before_drain: a node is about to be drained, so transient states count too.
+        drills: the results of this cluster's restore tests (`backups.restores`).
 
     """
 
@@ -46,5 +46,5 @@ class Expectations:
 
     @property
     def notes(self) -> tuple[str, ...]:
-        """What the reader of a verdict must know of them."""
+        """Notes to show with the verdict: the list of disabled rules, if any."""
         return (f"Switched off: {', '.join(sorted(self.disabled))}.",) if self.disabled else ()

@@ -1,4 +1,4 @@
-"""The words by which an owner may name findings: the reasons of rules, and the products' words that rules quote."""
+"""Validate the reasons that users write in settings: rule names, and reasons copied from controllers."""
 
 from __future__ import annotations
 
@@ -12,19 +12,19 @@ from clusterspec.health.operators.status_conditions import CONDITION_FAILED
 from clusterspec.health.operators.status_fields import STATUS_FAILED, is_quoted
 
 QUOTING = (STATUS_FAILED, CONDITION_FAILED, EVENT_REPEATS)
-"""The rules whose findings have whatever word a controller has written."""
+"""The rules whose findings take their reason from a controller's status or Event."""
 A_SLIP = 0.9
-"""A word that is so similar to a reason is taken to be that reason, misspelt."""
+"""A word at least this similar to a known reason is treated as a typo of it."""
 _CAMEL_CASE = re.compile(r"[A-Z][A-Za-z0-9]{1,100}")
 
 
 def may_be_quoted(word: str) -> bool:
-    """Whether it has the form of a reason, and is no slip of a rule's."""
+    """Whether a word is CamelCase like a controller's reason, and is not a typo of a rule name."""
     return bool(_CAMEL_CASE.fullmatch(word)) and not get_close_matches(word, catalogue.reasons(), 1, A_SLIP)
 
 
 def quoting(word: str) -> tuple[Rule, ...]:
-    """Return the rules that may have quoted a word, if it is one by which controllers name a failure."""
+    """Return the rules that can report a controller's failure reason; empty if the word is not one."""
     return QUOTING if is_quoted(word) and may_be_quoted(word) else ()
 
 

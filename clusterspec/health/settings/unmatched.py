@@ -1,4 +1,4 @@
-"""What the owner has said of a cluster, and nothing in it matches. A slip there would otherwise pass for health."""
+"""Find settings that match nothing in the cluster. A typo would otherwise look like a healthy result."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _SIMILAR = 0.75
 
 @dataclass(frozen=True, slots=True)
 class _Unmatched:
-    """what: "promise of a backup". name: as the owner has written it."""
+    """A setting without effect. what: its type, such as "idle workload". name: its value as written."""
 
     what: str
     name: str
@@ -39,12 +39,12 @@ class _Unmatched:
 
 
 def notes(snapshot: Snapshot) -> list[str]:
-    """Return a sentence for each."""
+    """Return one sentence per unmatched setting."""
     return [sentence(f"The {each.what} {each}") for each in snapshot.derived(_every)]
 
 
 def gaps(snapshot: Snapshot) -> list[NotJudged]:
-    """Return the same for the record of a scenario."""
+    """Return the unmatched settings as "not checked" entries for a scenario's record."""
     return [NotJudged(1, f"1 {each.what}", str(each)) for each in snapshot.derived(_every)]
 
 
@@ -60,21 +60,21 @@ def _meant(written: str, known: Iterable[str], cutoff: float = _SIMILAR) -> str:
 
 
 def _in_scope(snapshot: Snapshot, pattern: str) -> bool:
-    """Whether all that a pattern of "namespace/name" may mean was looked at."""
+    """Whether the snapshot covers every namespace that a "namespace/name" pattern can match."""
     return not snapshot.namespace or pattern.startswith(f"{snapshot.namespace}/")
 
 
 def _promises(snapshot: Snapshot) -> Iterator[_Unmatched]:
     for pattern in snapshot.expectations.promised_backups:
         places = [data.place(stored.ref) for stored in data.every(snapshot)]
-        # Where all claims are known, it is a problem.
+        # If all PVCs are known, the mismatch is reported as a problem instead.
         is_problem = not snapshot.namespace and snapshot.knows(CLAIM, pattern.rpartition("/")[0])
         if _in_scope(snapshot, pattern) and not is_problem and not _any_fits(places, pattern):
-            why = f"no claim or database that was read has such a name{_meant(pattern, places)}"
-            yield _Unmatched("promise of a backup", pattern, why)
+            why = f"no PVC or database that was read has such a name{_meant(pattern, places)}"
+            yield _Unmatched("backup requirement", pattern, why)
         for stored in data.every(snapshot):
             if stored.doubt and fnmatchcase(data.place(stored.ref), pattern):
-                yield _Unmatched("promise of a backup", pattern, stored.doubt, "cannot be judged")
+                yield _Unmatched("backup requirement", pattern, stored.doubt, "cannot be checked")
 
 
 def _any_fits(names: Iterable[str], pattern: str) -> bool:
@@ -98,7 +98,7 @@ def _optional_nodes(snapshot: Snapshot) -> Iterator[_Unmatched]:
 
 
 def _disabled_rules(snapshot: Snapshot) -> Iterator[_Unmatched]:
-    """A reason may also be an operator's own word, so only a slip of a rule's is named."""
+    """Yield disabled reasons that look like typos of rule names. Others may be an operator's own reasons."""
     for reason in sorted(snapshot.expectations.disabled):
         if not reasons.is_known(reason) and (meant := _meant(reason, catalogue.reasons(), reasons.A_SLIP)):
             yield _Unmatched("disabled rule", reason, f"no rule has this name{meant}")
@@ -114,7 +114,7 @@ def _entries(snapshot: Snapshot) -> Iterator[_Unmatched]:
         whys = [*_absent_kinds(entry, [*by_kind])]
         if items:
             whys += (*_absent_paths(snapshot, entry, items), *_absent_keys(entry, items))
-        # Of several kinds the others still match.
+        # If an entry lists several kinds, the remaining kinds still match.
         what = "part of the operator entry" if items else "operator entry"
         yield from (_Unmatched(what, entry.name, why) for why in whys)
 
@@ -144,7 +144,7 @@ def _absent_paths(snapshot: Snapshot, entry: Entry, items: Sequence[JsonObject])
 
 
 def _paths_beside(path: str, items: Sequence[JsonObject]) -> Iterator[str]:
-    """Yield the path with each key that the objects have in place of the first that they lack."""
+    """Yield candidate corrections of a path, replacing its first missing key with each key that exists."""
     steps = [f"{key}[{selected}]" if selected else key for key, selected in descriptions.steps(path)]
     for depth in reversed(range(1, len(steps))):
         if nodes := [node for item in items for node in values_at(item, ".".join(steps[:depth]))]:
@@ -168,7 +168,7 @@ def _absent_keys(entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
 
 
 def _unequal(where: str, values: Sequence[object], patterns: Sequence[str]) -> Iterator[str]:
-    """Yield why a comparison cannot hold. That no object has the value now is what a healthy cluster looks like."""
+    """Yield why a comparison can never match. A value that merely does not occur now is normal."""
     texts = {descriptions.as_text(value) for value in values if not isinstance(value, dict)}
     failing = [pattern for pattern in patterns if pattern.strip("*?") and not _any_fits(texts, pattern)]
     if failing and not texts:

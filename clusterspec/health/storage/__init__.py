@@ -1,1 +1,1 @@
-"""Claims, volumes and the data on them."""
+"""Checks for PVCs, PersistentVolumes and data persistence."""

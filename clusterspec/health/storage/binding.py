@@ -1,4 +1,4 @@
-"""Why a claim binds to none of the volumes of its class."""
+"""Explain why a PVC binds to none of the PersistentVolumes of its class."""
 
 from __future__ import annotations
 
@@ -14,26 +14,26 @@ from clusterspec.text import listed
 
 
 def claim_of(volume: JsonObject) -> Ref:
-    """Return the claim that a volume is bound to or reserved for; its name is "" if there is none."""
+    """Return the PVC that a volume is bound to or reserved for; its name is "" if there is none."""
     claim = part(volume, "spec", "claimRef")
     return Ref("PersistentVolumeClaim", claim.get("namespace", ""), claim.get("name", ""))
 
 
 def misfits(snapshot: Snapshot, ref: Ref) -> dict[Ref, str]:
-    """Return what is wrong with each free volume that a claim names, or that has its class; the nearest first."""
+    """Return why each available candidate volume does not match a PVC, closest match first."""
     wanted = part(snapshot.get(ref), "spec")
     found: dict[Ref, list[str]] = {}
     for name, volume in _candidates(snapshot, wanted, "Available"):
         reasons = [*_differences(wanted, volume)]
         if (holder := claim_of(volume)).name and holder != ref:
-            reasons.append(f"is reserved for the claim {holder.namespace}/{holder.name}")
+            reasons.append(f"is reserved for PVC {holder.namespace}/{holder.name}")
         if reasons:
             found[name] = reasons
     return {name: listed(found[name]) for name in sorted(found, key=lambda name: (len(found[name]), name))}
 
 
 def taken(snapshot: Snapshot, ref: Ref) -> dict[Ref, Ref]:
-    """Return the volumes that would fit a claim and are bound to another, each with that claim."""
+    """Return the volumes that would match a PVC but are already bound, each with the PVC that holds it."""
     wanted = part(snapshot.get(ref), "spec")
     return {
         name: claim_of(volume)
@@ -60,7 +60,7 @@ def _differences(wanted: JsonObject, volume: JsonObject) -> Iterator[str]:
     if not selects(selector, labels(volume)):
         terms = [f"{key}={value}" for key, value in part(selector, "matchLabels").items()]
         terms += (str(expression.get("key")) for expression in parts(selector, "matchExpressions"))
-        yield f"lacks the labels of the claim's selector ({', '.join(terms)})"
+        yield f"lacks the labels of the PVC's selector ({', '.join(terms)})"
     requested = part(wanted, "resources", "requests").get("storage")
     capacity = part(spec, "capacity").get("storage")
     with suppress(ValueError):

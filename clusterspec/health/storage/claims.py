@@ -1,4 +1,4 @@
-"""Claims that get no volume or have lost it, and volumes that are not what their claims need."""
+"""Find Pending and Lost PVCs, and PersistentVolumes that have failed or lack node affinity."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ from clusterspec.text import listed
 
 CLAIM_PENDING = Rule(
     "ClaimPending",
-    summary="A claim gets no volume.",
-    remediation="Name a class that exists, mend its provisioner, or provide a volume that fits.",
-    failing="The only free volume of a claim's class is too small.",
-    harmless="Its class binds at the first pod, and no pod uses it yet.",
+    summary="A PVC is not bound to a volume.",
+    remediation="Use an existing StorageClass, fix its provisioner, or create a matching PersistentVolume.",
+    failing="The only free volume of a PVC's class is too small.",
+    harmless="The StorageClass uses WaitForFirstConsumer, and no pod uses the PVC yet.",
     check="conditions",
     grace=60,
     needs=("PersistentVolumeClaim",),
@@ -30,28 +30,28 @@ CLAIM_PENDING = Rule(
 )
 NO_STORAGE_CLASS = Rule(
     "NoStorageClass",
-    summary="A claim names no StorageClass, and got no default one.",
-    remediation="Name a class in the claim, or make one the default.",
-    failing="A claim has no storageClassName in a cluster without a default class.",
+    summary="A PVC has no storageClassName, and no default StorageClass was assigned.",
+    remediation="Set storageClassName in the PVC, or mark a StorageClass as the default.",
+    failing="A PVC has no storageClassName in a cluster without a default class.",
     harmless="Its storageClassName is empty on purpose, and it is bound to a volume made by hand.",
     check="conditions",
     needs=("PersistentVolumeClaim",),
 )
 NO_NODE_SELECTED = Rule(
     "NoNodeSelected",
-    summary="A claim waits for the scheduler to choose a node, and its pod skips the scheduler.",
-    remediation="Replace nodeName by a nodeSelector.",
-    failing="A pod with a nodeName uses a new claim of a class with WaitForFirstConsumer.",
-    harmless="The claim was bound before.",
+    summary="A PVC waits for the scheduler to choose a node, and its pod skips the scheduler.",
+    remediation="Replace nodeName with a nodeSelector.",
+    failing="A pod with a nodeName uses a new PVC of a class with WaitForFirstConsumer.",
+    harmless="The PVC was bound before.",
     check="conditions",
     needs=("PersistentVolumeClaim", "StorageClass", "Pod"),
 )
 CLAIM_LOST = Rule(
     "ClaimLost",
-    summary="A claim has lost the volume to which it was bound.",
+    summary="A PVC has lost the volume to which it was bound.",
     remediation="Create the PersistentVolume again, under its name and with the same storage behind it.",
-    failing="A claim has the phase Lost.",
-    harmless="It is Bound.",
+    failing="A PVC has the phase Lost.",
+    harmless="The PVC is Bound.",
     check="conditions",
     needs=("PersistentVolumeClaim",),
     permanent=True,
@@ -67,8 +67,8 @@ VOLUME_FAILED = Rule(
 )
 NO_NODE_AFFINITY = Rule(
     "NoNodeAffinity",
-    summary="A volume is a folder of whichever node its pod starts on.",
-    remediation="Unless all nodes share this folder, make it a local volume of the node that has the data.",
+    summary="A hostPath volume has no nodeAffinity, so its pod may start on a node without the data.",
+    remediation="Unless all nodes share this directory, make it a local volume of the node that has the data.",
     failing="A hostPath volume has no nodeAffinity, and its pod may run on two nodes.",
     harmless="The pod selects one node.",
     check="references",
@@ -81,7 +81,7 @@ _NO_PROVISIONER = "kubernetes.io/no-provisioner"
 
 @dataclass(frozen=True, slots=True)
 class _Explanation:
-    """What one volume has to do with a claim that waits."""
+    """The reason a Pending PVC does not bind to one particular volume."""
 
     volume: Ref
     text: str
@@ -89,7 +89,7 @@ class _Explanation:
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the findings of all claims and volumes."""
+    """Yield the findings of all PVCs and volumes."""
     for ref, claim in snapshot.of("PersistentVolumeClaim").items():
         phase = part(claim, "status").get("phase")
         if "deletionTimestamp" in claim["metadata"]:
@@ -135,13 +135,13 @@ def _pending(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Findin
     explanation = next(_explanations(snapshot, ref, static=static), None)
     rule, notes = CLAIM_PENDING, [line(event.get("message")) for event in events]
     remediation = f"Read its Events: `{ref.kubectl('describe')}`"
-    # An empty class is meant: it asks for a volume that was made by hand.
+    # An empty class is deliberate: it requests a statically provisioned volume.
     if spec.get("storageClassName") is None and not spec.get("volumeName"):
         rule, remediation = NO_STORAGE_CLASS, NO_STORAGE_CLASS.remediation
         notes.append("it names no StorageClass, and got no default one")
     elif spec.get("storageClassName") == "" and not spec.get("volumeName"):
         remediation = "Create a PersistentVolume without a class that fits it."
-        notes.append("its storageClassName is empty, and no volume without a class is there for it")
+        notes.append("its storageClassName is empty, and no volume without a class is available")
     if explanation:
         notes.append(explanation.text)
         remediation = explanation.remediation if rule is CLAIM_PENDING else remediation
@@ -152,7 +152,7 @@ def _pending(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Findin
     yield Finding.of(
         rule,
         ref,
-        "; ".join(notes) or f"no volume has come from {storage_class.get('provisioner') or 'its class'}",
+        "; ".join(notes) or f"no volume has been provisioned by {storage_class.get('provisioner') or 'its class'}",
         *(of_event(ref, event) for event in events),
         reason=str(events[0].get("reason") or "") if events else "",
         remediation=remediation,
@@ -165,15 +165,18 @@ def _pending(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Findin
 
 
 def _explanations(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[_Explanation]:
-    """Yield the volumes that come nearest to a claim, the nearest first. static: no provisioner makes one for it."""
+    """Explain why the closest volumes do not bind to a PVC, closest first.
+
+    static: no provisioner will create a volume for the PVC.
+    """
     named = node_fit.volume_of(snapshot, ref)
     for name, volume in snapshot.of("PersistentVolume").items():
         meant = name == named or binding.claim_of(volume) == ref
         if meant and part(volume, "status").get("phase") == "Released":
             yield _Explanation(
                 name,
-                f"{name} is Released, and still reserved for an earlier claim",
-                f"If this claim is to get its data, remove spec.claimRef: `{name.kubectl('edit')}`",
+                f"{name} is Released, and still reserved for an earlier PVC",
+                f"To bind this PVC to that data, remove spec.claimRef: `{name.kubectl('edit')}`",
             )
     if not static:
         return
@@ -184,7 +187,7 @@ def _explanations(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[_Ex
         yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
     for name, why in binding.misfits(snapshot, ref).items():
         yield _Explanation(
-            name, f"{name} is free, but {why}", "Change the claim or this volume so that they match."
+            name, f"{name} is free, but {why}", "Change the PVC or this volume so that they match."
         )
     for name, holder in taken.items():
         text = f"the {len(taken)} volumes that would fit are already bound, such as {name} to {holder}"
@@ -192,9 +195,9 @@ def _explanations(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[_Ex
 
 
 def adrift(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the volumes that are a folder of whichever node their pod starts on.
+    """Report hostPath volumes without node affinity whose pod can run on several nodes.
 
-    One that a provisioner has made, or that several nodes may mount, is taken to be on a shared file system.
+    A volume that is dynamically provisioned or has a multi-node access mode is assumed to be on a shared file system.
     """
     for ref, volume in snapshot.of("PersistentVolume").items():
         spec, claim = part(volume, "spec"), binding.claim_of(volume)

@@ -1,4 +1,4 @@
-"""Settings that put a program's data on no volume. A snapshot has their names, and not their paths."""
+"""Find settings that store data outside any volume. A snapshot keeps their names, but not the paths."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from itertools import pairwise
 from clusterspec.jsonobjects import JsonObject, tables
 
 FIELD = "dataOnNoVolume"
-"""Of a workload's container in a snapshot: these variables and options."""
+"""Field added to a scrubbed container: the variables and options that point outside its volumes."""
 DATABASE = re.compile(
     r"(?i)PGDATA|--dbpath|--storage\.tsdb\.path|.*(?:\b|_)(?:db|database|sqlite3?)[_.-]+(?:file|path|ur[il])"
 )
@@ -20,12 +20,12 @@ _DATA = re.compile(
 _NOT_MEANT_TO_LAST = re.compile(
     r"(?i)cache|(?:temp|tmp)[_.-]|geo|mmdb|static|seed|sample|test|schema|/(?:usr/share|run|dev)/"
 )
-"""What a program makes again, or only reads from its image."""
+"""Matches data that a program regenerates, or only reads from its image."""
 _PATH = re.compile(r"(?:sqlite\w*:///|file:(?://)?)?(/[^\s$?]*)(?:\?.*)?")
 
 
 def unmounted(container: JsonObject) -> list[str]:
-    """Return the settings that name a place for data, unless one of them leads to a volume or has one below it."""
+    """Return a container's data path settings, unless any of those paths overlaps a volume mount."""
     mounts = [_folder(str(mount.get("mountPath"))) for mount in tables(container.get("volumeMounts"))]
     places = {
         name: _folder(path[1])

@@ -1,4 +1,4 @@
-"""Claims that are bound, and no longer have their data."""
+"""Find Bound PVCs that no longer have their data."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from clusterspec.jsonobjects import table
 
 VOLUME_DATA_GONE = Rule(
     "VolumeDataGone",
-    summary="A claim is bound, but the driver of its volume has that volume no longer.",
-    remediation="Keep the disks as they are, and look there and in your backups for its data.",
-    failing="Longhorn lists its Volumes, and that of a bound claim is not among them.",
+    summary="A PVC is Bound, but its volume no longer exists in the CSI driver.",
+    remediation="Do not modify the disks. Search them and your backups for the data.",
+    failing="The Longhorn Volume of a Bound PVC does not exist.",
     harmless="Longhorn's Volumes were not read.",
     check="backups",
     grace=60,
@@ -29,10 +29,10 @@ VOLUME_DATA_GONE = Rule(
 )
 CLAIM_MADE_ANEW = Rule(
     "ClaimMadeAnew",
-    summary="A claim was made anew while its former volume lies Released; a problem if it was not filled again.",
-    remediation="Look whether the claim has its data; if not, bind a claim to the former volume.",
-    failing="A claim was pruned and applied again, and its application has started on a new volume.",
-    harmless="The new claim was filled from a snapshot.",
+    summary="A PVC was recreated, and its previous volume is Released. This is a warning unless the data is known not to have been restored.",
+    remediation="Check whether the PVC has its data. If not, bind a PVC to the previous volume.",
+    failing="A PVC was pruned and applied again, and its application has started on a new volume.",
+    harmless="The new PVC was restored from a snapshot.",
     check="backups",
     level="warning",
     needs=("PersistentVolume", "PersistentVolumeClaim"),
@@ -43,11 +43,11 @@ _OBJECTS_OF_DRIVERS = {
     "driver.longhorn.io": ("longhorn.io", "Volume"),
     "zfs.csi.openebs.io": ("zfs.openebs.io", "ZFSVolume"),
 }
-"""The drivers that keep an object for each volume, which has the name of its handle."""
+"""CSI drivers that keep one custom resource per volume, named after the volume handle."""
 
 
 def analyze_further(snapshot: Snapshot, _known: object) -> Iterator[Finding]:
-    """Yield the claims whose data is gone."""
+    """Yield the PVCs whose data is gone."""
     for ref, volume in snapshot.of("PersistentVolume").items():
         claim = claim_of(volume)
         item = snapshot.get(claim)
@@ -73,7 +73,7 @@ def _without_object(snapshot: Snapshot, claim: Ref, ref: Ref) -> Iterator[Findin
     if kind is None or not handle:
         return
     present = snapshot.derived(_of_drivers)[kind]
-    # A driver has all of them in its own namespace.
+    # A driver keeps all its volume objects in its own namespace.
     are_listed = snapshot.knows(kind[1], present[0].namespace) if present else snapshot.knows(kind[1])
     if are_listed and all(other.name != handle for other in present):
         yield Finding.of(
@@ -90,7 +90,7 @@ def _made_anew(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterator[Finding]
     is_retained = table(old, "spec").get("persistentVolumeReclaimPolicy") == "Retain"
     former_uid = str(table(old, "spec", "claimRef").get("uid") or "")
     is_another = not former_uid or former_uid != uid_of(item)
-    # A volume that is older than its claim was chosen for what it has.
+    # A volume that is older than its PVC was deliberately chosen for its data.
     is_new = bool(new) and created(old) < created(item) <= created(new)
     if not (is_retained and is_another and is_new) or _is_passing(snapshot, claim):
         return
@@ -102,7 +102,7 @@ def _made_anew(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterator[Finding]
     yield Finding.of(
         CLAIM_MADE_ANEW,
         claim,
-        f"it was made anew at {created(item)}, and its former volume, {former}, is Released; {state}",
+        f"it was recreated at {created(item)}, and its former volume, {former}, is Released; {state}",
         # A replica gets its data from its peers.
         level="problem" if evidence and not _has_peers(snapshot, claim) else "warning",
         related=(former,),

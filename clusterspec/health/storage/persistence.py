@@ -1,4 +1,4 @@
-"""Data that end with their pod or are left behind, although the objects show that they are meant to last."""
+"""Find data that should be persistent but would be lost with its pod, or was left on an old PVC."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 
 DATA_NOT_PERSISTENT = Rule(
     "DataNotPersistent",
-    summary="The only copy of a database, or data beside a claim, is on no lasting volume.",
-    remediation="Save the data first; then mount a claim at that path.",
+    summary="A single-instance database, or the data of a workload with a PVC, is stored outside any persistent volume.",
+    remediation="Save the data first; then mount a PVC at that path.",
     failing="A StatefulSet with one pod has `/var/lib/postgresql/data` on an emptyDir.",
     harmless="Three members of etcd, which restore each other, each have an emptyDir.",
     check="references",
@@ -27,10 +27,10 @@ DATA_NOT_PERSISTENT = Rule(
 )
 CLAIM_NOT_MOUNTED = Rule(
     "ClaimNotMounted",
-    summary="A workload mounts no lasting volume, although there is a claim for it.",
-    remediation="Save the data first; then mount the claim at their folder.",
-    failing="The Deployment `web` mounts nothing, and the claim `web-data` still waits for its first pod.",
-    harmless="The waiting claim is called `web-backup`.",
+    summary="A workload mounts no persistent volume, although a PVC exists for it.",
+    remediation="Save the data first; then mount the PVC at the data directory.",
+    failing="The Deployment `web` mounts nothing, and the PVC `web-data` still waits for its first pod.",
+    harmless="The Pending PVC is called `web-backup`.",
     check="references",
     level="warning",
     grace=60,
@@ -38,10 +38,10 @@ CLAIM_NOT_MOUNTED = Rule(
 )
 CLAIM_REPLACED = Rule(
     "ClaimReplaced",
-    summary="Within the last week a rollout has left a claim behind for a new, empty one.",
-    remediation="If the data are still needed, name the earlier claim again.",
-    failing="A new version of a chart names its claim differently.",
-    harmless="The new claim was filled from the earlier one by `dataSourceRef`.",
+    summary="Within the last week, a rollout replaced a PVC with a new, empty one.",
+    remediation="If the data is still needed, switch back to the previous PVC.",
+    failing="A new version of a chart names its PVC differently.",
+    harmless="The new PVC was filled from the earlier one by `dataSourceRef`.",
     check="references",
     level="warning",
     needs=("ReplicaSet", "PersistentVolumeClaim"),
@@ -58,7 +58,7 @@ _WEEK_SECONDS = 7 * 86400
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield all these findings."""
+    """Report replaced PVCs, unmounted PVCs and data outside persistent volumes."""
     for deployment in snapshot.of("Deployment"):
         yield from _replaced_claims(snapshot, deployment)
     for workload, item in {**snapshot.of("Deployment"), **snapshot.of("StatefulSet")}.items():
@@ -71,7 +71,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _mounts(item: JsonObject) -> list[tuple[JsonObject, JsonObject]]:
-    """Return each mount of a workload with its volume, which is empty for a StatefulSet's own claim."""
+    """Return each mount of a workload with its volume, which is empty for a volumeClaimTemplate."""
     volumes = {volume.get("name"): volume for volume in tables(table(template(item), "spec").get("volumes"))}
     return [
         (mount, volumes.get(mount.get("name"), {}))
@@ -103,7 +103,7 @@ def _is_used(snapshot: Snapshot, claim: Ref) -> bool:
 
 
 def _data_beside_volumes(workload: Ref, item: JsonObject) -> Iterator[Finding]:
-    """Yield the data in a container's own file system. Without a claim, only a single database is meant to last."""
+    """Report data in a container's own file system. Without a PVC, only single-replica databases count."""
     claims = {*_claims_by_volume(item), *_claim_templates(item)}
     for container in tables(table(template(item), "spec").get("containers")):
         lasting = [
@@ -116,23 +116,29 @@ def _data_beside_volumes(workload: Ref, item: JsonObject) -> Iterator[Finding]:
                 where = f"outside its volume at {', '.join(lasting)}" if lasting else "on no volume"
                 message = (
                     f"{setting} puts the data of container {container['name']} {where}, "
-                    "so they end with the container"
+                    "so the data is lost when the container restarts"
                 )
                 yield Finding.of(DATA_NOT_PERSISTENT, workload, message, latent=True, aside=True)
 
 
 def _database_on_empty_dir(workload: Ref, item: JsonObject) -> Iterator[Finding]:
-    """A Deployment may be a queue or a cache, and replicas restore each other."""
+    """Report a single-replica StatefulSet whose database is on an emptyDir.
+
+    Other workloads are exempt: a Deployment may be a queue or a cache, and replicas restore each other.
+    """
     if workload.kind != "StatefulSet" or desired(workload, item) != 1:
         return
     for mount, volume in _mounts(item):
         if "emptyDir" in volume and _DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")):
-            message = f"its database in {mount['mountPath']} is on an emptyDir, and ends with its only pod"
+            message = f"its database in {mount['mountPath']} is on an emptyDir, and is lost with its only pod"
             yield Finding.of(DATA_NOT_PERSISTENT, workload, message, latent=True)
 
 
 def _unmounted_claims(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
-    """Yield the claim of its template, or one with its name that no pod has asked for: a bound one may be left over."""
+    """Report an unmounted PVC from the workload's template, or an unused Pending PVC named after it.
+
+    A Bound PVC with such a name is ignored, because it may be a leftover.
+    """
     from_templates = {f"{name}-{workload.name}-0" for name in _claim_templates(snapshot.get(workload))}
     for claim, item in snapshot.of("PersistentVolumeClaim", workload.namespace).items():
         has_its_name = re.fullmatch(rf"{re.escape(workload.name)}(-data|-pvc|-storage)?", claim.name)
@@ -141,7 +147,7 @@ def _unmounted_claims(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
             yield Finding.of(
                 CLAIM_NOT_MOUNTED,
                 workload,
-                f"its containers do not mount {claim}, nor any other lasting volume, so its data end with its pod",
+                f"its containers do not mount {claim} or any other persistent volume, so its data is lost with its pod",
                 related=(claim,),
                 latent=True,
                 young=snapshot.age(created(item)) < CLAIM_NOT_MOUNTED.grace,
@@ -149,7 +155,7 @@ def _unmounted_claims(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
 
 
 def _replaced_claims(snapshot: Snapshot, deployment: Ref) -> Iterator[Finding]:
-    """Yield that a rollout has brought another claim. One that was made before the rollout may have been filled."""
+    """Report a rollout that switched to a new, empty PVC. A PVC created earlier may have been populated."""
     owned = snapshot.derived(Pods).owned.get(deployment, ())
     replica_sets = sorted((snapshot.get(ref) for ref in owned if ref.kind == "ReplicaSet"), key=created)
     for volume, name in _claims_by_volume(snapshot.get(deployment)).items():
@@ -170,7 +176,7 @@ def _replaced_claims(snapshot: Snapshot, deployment: Ref) -> Iterator[Finding]:
                 yield Finding.of(
                     CLAIM_REPLACED,
                     deployment,
-                    f"its volume {volume} is now the new claim {name}; its data are in {old}, which no pod mounts",
+                    f"its volume {volume} is now the new PVC {name}; its data is in {old}, which no pod mounts",
                     related=(old, new),
                     latent=True,
                     since=created(later),

@@ -1,4 +1,4 @@
-"""Replicated storage that is degraded, by the entries of ``redundancy.toml``."""
+"""Detect degraded replicated storage, as described in ``redundancy.toml``."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.health.snapshot import Snapshot
 
 STORAGE_DEGRADED = Rule(
     "StorageDegraded",
-    summary="Replicated storage has fewer copies than it should, so the next node may have the last one.",
+    summary="Replicated storage is degraded, so the next node to be drained may hold the last replica.",
     remediation=f"Wait until it has recovered: {DESCRIBE}",
     failing="Ceph reports `PG_DEGRADED`.",
     harmless="Ceph only warns of a daemon that crashed last week.",
@@ -36,7 +36,7 @@ def _entries_about(group: str, kind: str) -> list[descriptions.Entry]:
 
 
 def is_replicated_storage(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether an object is of a kind that says when it is degraded."""
+    """Whether ``redundancy.toml`` describes how this kind of object reports degradation."""
     return bool(_entries_about(*group_kind(snapshot.get(ref))))
 
 

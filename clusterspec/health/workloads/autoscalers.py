@@ -1,4 +1,4 @@
-"""HorizontalPodAutoscalers that want more pods than they may start."""
+"""Find HorizontalPodAutoscalers that are limited by maxReplicas."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ AUTOSCALER_AT_MAXIMUM = Rule(
     "AutoscalerAtMaximum",
     summary="A HorizontalPodAutoscaler needs more pods than its maximum allows.",
     remediation="Find out why the pods are busy; if the load is real, raise maxReplicas or their requests.",
-    failing="It has had all 3 pods for an hour, and they use twice their request of CPU.",
-    harmless="It is held by its minimum, for which it has `ScalingLimited=True` too.",
+    failing="An autoscaler has been at its maximum of 3 pods for an hour, and they use twice their CPU request.",
+    harmless="The autoscaler is at minReplicas, which also sets `ScalingLimited=True`.",
     check="conditions",
     level="warning",
     grace=120,
@@ -28,10 +28,10 @@ _ALL_OF_THE_REQUEST = 100
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield those that their maximum holds back."""
+    """Report autoscalers that need more pods than maxReplicas allows."""
     for ref, item in snapshot.of("HorizontalPodAutoscaler").items():
         spec, limited = table(item, "spec"), condition(item, "ScalingLimited")
-        # The same condition tells of the minimum, and of a limit on the speed of scaling.
+        # ScalingLimited is also set for minReplicas and for scaling rate limits.
         if (limited.get("status"), limited.get("reason")) != ("True", "TooManyReplicas"):
             continue
         utilization = _utilization(item)

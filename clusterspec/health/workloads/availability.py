@@ -1,4 +1,4 @@
-"""Workloads that lack pods, and pods that do not work. The finding of a pod is on its workload."""
+"""Find workloads with missing or failing pods. A pod's finding is reported on its workload."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from clusterspec.kube.rollouts import RolloutStatus
 
 UNAVAILABLE = Rule(
     "Unavailable",
-    summary="A workload has fewer ready pods than it wants, and no pod tells why.",
+    summary="A workload has fewer ready pods than desired, and no pod status explains why.",
     remediation="",
     failing="A DaemonSet wants two pods, and has one.",
     harmless="A Deployment was scaled up seconds ago.",
@@ -53,8 +53,8 @@ PROGRESS_DEADLINE_EXCEEDED = Rule(
 )
 SELECTS_NO_NODE = Rule(
     "SelectsNoNode",
-    summary="A DaemonSet is for none of the nodes. It counts only where something needs its pods.",
-    remediation="Correct its nodeSelector or its tolerations, if that is not meant.",
+    summary="A DaemonSet matches no node. It is reported only when something needs its pods.",
+    remediation="Correct its nodeSelector or its tolerations, if this is unintended.",
     failing="A DaemonSet selects a label that no node has.",
     harmless="It selects one node.",
     idle=True,
@@ -62,7 +62,7 @@ SELECTS_NO_NODE = Rule(
 NODE_NOT_READY = Rule(
     "NodeNotReady",
     summary="A pod is on a node that is not Ready.",
-    remediation="Mend the node.",
+    remediation="Fix the node.",
     failing="The kubelet of a pod's node has stopped reporting.",
     harmless="The node is Ready again, and so is the pod.",
     check="workloads",
@@ -71,7 +71,7 @@ NODE_NOT_READY = Rule(
 )
 START_RETRIED = Rule(
     "StartRetried",
-    summary="A new pod is within its time, but the kubelet has already failed to pull its image or to set it up.",
+    summary="A new pod is within its grace period, but the kubelet has already failed to pull its image or set it up.",
     remediation="",
     failing="The name of the registry has not resolved in the first 30 seconds of a pod.",
     harmless="The first attempt to mount a volume has failed.",
@@ -83,7 +83,7 @@ START_RETRIED = Rule(
 
 __all__ = ["analyze", "of_pods", "refused", "refusers"]
 _ROLLOUT_SECONDS = 120
-"""For a new pod to become ready while others of its workload serve."""
+"""Grace period for a new pod while other pods of its workload are serving."""
 _EVICTION_SECONDS = 360
 """Kubernetes moves a pod after its node has been silent for five minutes."""
 _FEWEST_ATTEMPTS = 3
@@ -97,7 +97,7 @@ _RETRIED = (
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the findings of all workloads but Jobs, and those that their pods prove of other objects."""
+    """Yield findings for all workloads except Jobs, and for other objects that their pods show at fault."""
     pods = snapshot.derived(Pods)
     declared = (ref for kind in WORKLOADS for ref in snapshot.of(kind) if pods.top(ref) == ref)
     found = [
@@ -127,7 +127,7 @@ def _of_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 
 def _with_counts(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield the workload's own findings with its number of ready pods, and as latent if enough others serve."""
+    """Add the ready pod count to a workload's findings, and mark them latent if enough pods are serving."""
     item = snapshot.get(ref)
     troubled = {pod for finding in found for pod in finding.related}
     serving = sum(is_ready(pod) and name not in troubled for name, pod in snapshot.derived(Pods).alive(ref))
@@ -142,7 +142,7 @@ def _with_counts(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iter
 
 
 def _with_outdated_pod(snapshot: Snapshot, found: Finding) -> Finding:
-    """A StatefulSet replaces no pod that is not ready, so a corrected template does not reach it."""
+    """Note when a StatefulSet pod is stuck on an old template: unready pods are never replaced."""
     item = snapshot.get(found.object)
     rollout = RolloutStatus("StatefulSet", item)
     in_order = part(item, "spec").get("podManagementPolicy") != "Parallel"
@@ -156,13 +156,13 @@ def _with_outdated_pod(snapshot: Snapshot, found: Finding) -> Finding:
             return replace(
                 found,
                 message=f"pod {ref.name} keeps an earlier template until it is ready; {message}",
-                remediation=f"If the template is right now, let the pod be made anew: `{ref.kubectl('delete')}`",
+                remediation=f"If the template is now correct, delete the pod so that it is recreated: `{ref.kubectl('delete')}`",
             )
     return found
 
 
 def _with_complaints(snapshot: Snapshot) -> dict[Ref, list[Container]]:
-    """Return the ready containers of each workload of whose logs the snapshot has lines."""
+    """Return, by workload, the ready containers that have log lines in the snapshot."""
     found = defaultdict[Ref, list[Container]](list)
     for log in snapshot.logs:
         if not log.previous and is_ready(snapshot.get(log.pod)):
@@ -177,7 +177,7 @@ def _ready(ref: Ref, item: JsonObject) -> int:
 
 
 def of_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
-    """Yield why the pods of a workload do not work; those of its present template first."""
+    """Yield findings for a workload's failing pods, starting with pods of the current template."""
     alive = dict(snapshot.derived(Pods).alive(workload))
     grace = _ROLLOUT_SECONDS if any(map(is_ready, alive.values())) else READINESS_PROBE_FAILED.grace
     troubled = [
@@ -200,20 +200,23 @@ def of_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
         if found.object != workload:
             yield found
         elif found in told:
-            # The two become one finding, to which a mistake that was corrected must add nothing.
+            # The two findings are merged later, and an already corrected mistake must not add evidence.
             yield replace(found, evidence=(), because=(), outdated=True)
         else:
             yield replace(found, message=_OUTDATED + found.message, outdated=True)
 
 
 def _retried(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield as warnings the errors that may yet pass. Their findings stay young, so that a rollout is waited for."""
+    """Yield warnings for start errors that may still clear.
+
+    The original findings stay within their grace period, so that callers wait for the rollout.
+    """
     lasting = {finding for finding in found if not finding.young}
     for finding in found:
         if finding.rule in _RETRIED and finding not in lasting:
             is_pull = finding.rule is IMAGE_PULL_BACK_OFF
             events = snapshot.events(finding.related[0], finding.reason)
-            # The first attempts at a volume or a sandbox fail in many a healthy start.
+            # The first attempts to set up a volume or sandbox often fail during a healthy start.
             if is_pull or sum(map(occurrences, events)) >= _FEWEST_ATTEMPTS:
                 yield Finding.of(
                     START_RETRIED,
@@ -243,8 +246,8 @@ def _of_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterat
         yield Finding.of(
             NODE_NOT_READY,
             workload,
-            f"pod {ref.name} is on {node}, which is {'away' if away else 'not Ready'}",
-            remediation="Keep its pods off the nodes that may be away."
+            f"pod {ref.name} is on {node}, which is {'offline' if away else 'not Ready'}",
+            remediation="Keep its pods off optional nodes."
             if away
             else f"Find out why: `{node.kubectl('describe')}`",
             related=(ref,),
@@ -266,7 +269,7 @@ def _of_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterat
 
 
 def _unexplained(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield what is wrong with a workload beyond the findings that it has."""
+    """Yield workload-level problems that the existing findings do not explain."""
     item = snapshot.get(ref)
     progress, excused = condition(item, "Progressing"), absent_pods.excused_count(snapshot, ref)
     if not desired(ref, item):
@@ -307,9 +310,9 @@ def _unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
     remediation = f"Read its Events: `{ref.kubectl('describe')}`"
     if stranded := [name for name in deleted if is_away(snapshot, node_of(own[name]))]:
         message = (
-            f"it waits for the end of pod {stranded[0].name} on {node_of(own[stranded[0]])}, which is away"
+            f"it waits for pod {stranded[0].name} to terminate on {node_of(own[stranded[0]])}, which is offline"
         )
-        remediation = "Keep its pods off the nodes that may be away."
+        remediation = "Keep its pods off optional nodes."
     elif part(item, "spec").get("paused"):
         message = "it is paused"
     else:

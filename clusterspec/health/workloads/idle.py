@@ -1,4 +1,4 @@
-"""What rests on purpose: workloads whose zero replicas are meant, and objects that are paused or not set up."""
+"""Recognize intentionally idle objects: scaled to zero, paused, or not configured."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ _OWNER_LEVELS = 6
 
 
 def zero_is_meant(snapshot: Snapshot, workload: Ref) -> bool:
-    """Whether a workload that is told to have no pods is so on purpose.
+    """Whether zero replicas would be intentional for a workload. The caller checks the replica count.
 
-    It is if the owner of the cluster says so, if a working autoscaler or a starter on demand governs it, or if the
-    operator that made it rests or is Ready without it. Whether it has zero replicas is for the caller to see.
+    Zero is intentional if the user declared the workload idle, if a working autoscaler or on-demand starter manages
+    it, or if the resource that owns it is idle or is Ready without it.
     """
     place = f"{workload.namespace}/{workload.name}"
     if any(fnmatchcase(place, pattern) for pattern in snapshot.expectations.idle_workloads):
@@ -49,7 +49,7 @@ def autoscalers_of(snapshot: Snapshot, workload: Ref) -> list[Ref]:
 def _autoscalers(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
     found = defaultdict[Ref, list[Ref]](list)
     for ref, item in snapshot.objects.items():
-        # A Rollout of Argo takes the template of the Deployment in its workloadRef, and stops that.
+        # An Argo Rollout takes over the template of the Deployment in its workloadRef and scales it down.
         target = table(item, "spec", "scaleTargetRef") or table(item, "spec", "workloadRef")
         if target.get("name"):
             version = str(target.get("apiVersion") or "")

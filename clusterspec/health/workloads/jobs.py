@@ -28,7 +28,7 @@ from clusterspec.kube.conditions import condition
 
 JOB_FAILED = Rule(
     "JobFailed",
-    summary="The last Job of a CronJob failed, or a single Job did within a day, or one that GitOps keeps in place.",
+    summary="A CronJob's last Job failed, or a standalone Job failed that is less than a day old or managed by GitOps.",
     remediation="Run it again, and read its log.",
     failing="The last backup ended with `access denied`.",
     harmless="A Job that an operator made failed half a year ago.",
@@ -40,7 +40,7 @@ SCHEDULE_MISSED = Rule(
     summary="A CronJob no longer starts its Jobs.",
     remediation="Check its startingDeadlineSeconds, and the controller manager.",
     failing="A daily CronJob last started five days ago.",
-    harmless="A CronJob for office hours rests in the evening of its controller's time zone.",
+    harmless="An office-hours CronJob is idle because it is evening in its controller's time zone.",
     check="jobs",
     grace=3600,
     needs=("CronJob",),
@@ -59,24 +59,24 @@ JOBS_DO_NOT_END = Rule(
 BACKUP_INCOMPLETE = Rule(
     "BackupIncomplete",
     summary="A backup succeeded, and its log says that it left out data.",
-    remediation="Check what it is told to save, and list what its last backup holds.",
+    remediation="Check the backup's configured sources, and list the contents of the last backup.",
     failing="The log of a backup says that its source does not exist, and that it skips it.",
-    harmless="A Job that cleans up says the same.",
+    harmless="A cleanup Job logs the same message.",
     check="jobs",
     level="warning",
     needs=("CronJob", "Pod", LOGS),
 )
 
 _HISTORY_SECONDS = 86400
-"""After so long, the failure of a Job that ran once is history."""
+"""The failure of a one-off Job is no longer reported after this time."""
 _HANGS_FACTOR = 10
-"""A Job hangs if it takes so many times as long as the longest one before it."""
+"""A Job counts as hung after this multiple of the longest previous run time."""
 _USUAL_FACTOR = 2
-"""A Job that takes up to so many times as long as the longest one before it may skip any number of starts."""
+"""Within this multiple of the longest previous run time, a running Job may cause skipped starts."""
 _MISSED_STARTS = 2
-"""A single start may fall into a restart of the cluster."""
+"""Missed starts needed for a finding. A single start may coincide with a cluster restart."""
 _PREVENTED_STARTS = 5
-"""So many starts that a hanging Job has prevented count at once."""
+"""After a hung Job has prevented this many starts, no grace period applies."""
 # pg-backup, restic/restic:0.17
 _BACKUP = re.compile(r"back[- ]?up|dump|snapshot|restic|borg|kopia")
 # migrate-x7k2p, migrate-20260301, migrate-v1.4
@@ -86,7 +86,7 @@ _HOOK_MARKS = frozenset({"helm.sh/hook", "argocd.argoproj.io/hook"})
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the findings of CronJobs, and of the Jobs that have none."""
+    """Yield the findings of CronJobs and standalone Jobs."""
     for ref, cron_job in snapshot.of("CronJob").items():
         if part(cron_job, "spec").get("suspend"):
             yield Finding.of(SUSPENDED, ref, "it starts no Jobs", check="other", latent=True)
@@ -128,7 +128,7 @@ def _incomplete_backups(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _is_backup(snapshot: Snapshot, ref: Ref, log: Log) -> bool:
-    """Other Jobs may well have nothing to do."""
+    """Whether a Job is a backup. For other Jobs it is normal to have nothing to do."""
     programs = (
         f"{container.get('image')} {container.get('command')}"
         for container in containers(snapshot.get(log.pod))
@@ -138,18 +138,22 @@ def _is_backup(snapshot: Snapshot, ref: Ref, log: Log) -> bool:
 
 
 def names_a_backup(*names: str) -> bool:
-    """Whether one of these names, images or commands is that of a backup."""
+    """Whether any of these names, images or commands suggests a backup."""
     return any(map(_BACKUP.search, names))
 
 
 def _end(job: JsonObject) -> JsonObject:
-    """Return the condition by which a Job has ended; empty if it has not."""
+    """Return a finished Job's Failed or Complete condition; empty if it has not finished."""
     ends = (condition(job, name) for name in ("Failed", "Complete"))
     return next((end for end in ends if end.get("status") == "True"), dict[str, Any]())
 
 
 def _still_counts(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
-    """A failed Job is history once a later one of its name succeeds, or after a day unless Git asks for it."""
+    """Whether a failed Job should still be reported.
+
+    The failure expires when a later Job with the same base name succeeds, or after a day unless GitOps manages the
+    Job.
+    """
     stem = _GENERATED_SUFFIX.sub("", ref.name)
     if any(
         f"{other.name}-".startswith(f"{stem}-")
@@ -189,8 +193,8 @@ def _last_run(snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence
         yield Finding.of(
             JOB_FAILED,
             ref,
-            f"its Job of {start} did not succeed; the last success was {success or 'never'}",
-            remediation=f"Run one, and read its log: `{command}`",
+            f"its Job scheduled at {start} did not succeed; the last success was {success or 'never'}",
+            remediation=f"Start a Job manually and read its log: `{command}`",
             young=snapshot.age(start) < JOB_FAILED.grace,
             since=start,
         )
@@ -228,7 +232,7 @@ def _failed(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Finding]:
 
 
 def _piled_up(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
-    """A Job may take long. Several that never end, where the earlier ones were brief, hang."""
+    """Report several Jobs that run far longer than earlier ones. A single long Job is not suspicious."""
     statuses = {job: part(snapshot.get(job), "status") for job in jobs}
     started = {job: status["startTime"] for job, status in statuses.items() if status.get("startTime")}
     completed = [job for job in started if statuses[job].get("completionTime")]
@@ -242,7 +246,7 @@ def _piled_up(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Fin
         yield Finding.of(
             JOBS_DO_NOT_END,
             ref,
-            f"{len(active)} of its Jobs do not end, {oldest} since {since}; earlier ones took {usual:.0f} s",
+            f"{len(active)} of its Jobs have not finished, {oldest} since {since}; earlier ones took {usual:.0f} s",
             remediation=_read_the_log_of(oldest),
             related=(oldest,),
             since=since,

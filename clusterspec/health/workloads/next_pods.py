@@ -1,4 +1,4 @@
-"""What the next pod of a workload needs beyond its references, and the pods that have no next one."""
+"""Find missing prerequisites of a workload's next pod, and pods that no controller would recreate."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ from clusterspec.kube.objects import ref_of, running_pods, without_ours
 
 NO_CONTROLLER = Rule(
     "NoController",
-    summary="A pod is meant to keep running, and nothing would create it again.",
-    remediation="Run it by a Deployment or a StatefulSet.",
+    summary="A long-running pod has no controller, so nothing would recreate it.",
+    remediation="Run it with a Deployment or a StatefulSet.",
     failing="A pod was made by `kubectl run`.",
-    harmless="A runner of tofu-controller has no owner.",
+    harmless="A tofu-controller runner pod has no owner.",
     check="controllers",
     needs=("Pod",),
     permanent=True,
@@ -33,10 +33,10 @@ _PROVISIONED_BY = "pv.kubernetes.io/provisioned-by"
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Iterator[Finding]:
-    """Yield the classes that the claim templates of StatefulSets name, and that do not exist."""
+    """Report missing StorageClasses that StatefulSet volumeClaimTemplates refer to."""
     if not snapshot.knows("PersistentVolume"):
         return
-    # A class of volumes that were made by hand needs no object.
+    # Statically provisioned volumes need no StorageClass object.
     made_by_hand = {
         part(volume, "spec").get("storageClassName")
         for volume in snapshot.of("PersistentVolume").values()
@@ -49,7 +49,7 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
                 yield Finding.of(
                     NOT_FOUND,
                     absent,
-                    f"it does not exist, but {workload} needs it for its next claim",
+                    f"it does not exist, but {workload} needs it for its next PVC",
                     check="next-pods",
                     related=(workload,),
                     needed_by=(workload,),
@@ -59,7 +59,7 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
 
 
 def absent_services(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the absent Services of its own namespace that a template names; a program need not use such an address."""
+    """Warn about missing same-namespace Services in a pod template. The address may be unused."""
     for workload, template in snapshot.derived(pod_templates).items():
         for container in containers(template.pod):
             values = (variable.get("value") or "" for variable in parts(container, "env"))
@@ -80,7 +80,7 @@ def absent_services(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def without_controller(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the pods that are meant to keep running, and that nothing would create again."""
+    """Report long-running pods that no controller would recreate."""
     for pod in running_pods(snapshot.derived(without_ours)):
         lasting = pod["spec"].get("restartPolicy", "Always") == "Always"
         if lasting and not parts(pod, "metadata", "ownerReferences") and not is_transient(snapshot, pod):

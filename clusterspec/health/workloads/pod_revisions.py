@@ -1,4 +1,4 @@
-"""Which pods of a workload were made from its present template."""
+"""Determine which of a workload's pods use its current template."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from clusterspec.kube.rollouts import RolloutStatus
 
 
 def outdated(snapshot: Snapshot, workload: Ref) -> set[Ref]:
-    """Return the living pods that have an earlier template: by their revision, or else by their images."""
+    """Return the active pods with an older template, compared by revision or else by images."""
     pods = dict(snapshot.derived(Pods).alive(workload))
     revisions = {ref: _revisions(snapshot, workload, ref) for ref in pods}
     if all(own and wanted for own, wanted in revisions.values()):
@@ -22,12 +22,12 @@ def outdated(snapshot: Snapshot, workload: Ref) -> set[Ref]:
 
 
 def newest_first(snapshot: Snapshot, pods: list[Ref]) -> list[Ref]:
-    """Return pods in the order in which their templates are most likely the present one."""
+    """Sort pods newest first, because newer pods are more likely to use the current template."""
     return sorted(pods, key=lambda ref: created(snapshot.get(ref)), reverse=True)
 
 
 def _revisions(snapshot: Snapshot, workload: Ref, pod: Ref) -> tuple[str, str]:
-    """Return the revision of a pod, and that which its workload wants; "" where the objects do not say."""
+    """Return the pod's revision and the workload's desired revision; "" where unknown."""
     rollout = RolloutStatus(workload.kind, snapshot.get(workload))
     return rollout.revision_of(snapshot.get(pod), snapshot.get(owner(snapshot, pod) or pod)), rollout.revision
 

@@ -1,4 +1,4 @@
-"""The workloads for which a new cluster still waits. No grace period applies; the reasons are those of the rules."""
+"""Find the workloads of a new cluster that are not ready yet, using the rules without grace periods."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.workloads.availability import Availability, counted_pods, kind_of_trouble
 
 _RESTARTS, _LATELY_SECONDS = 3, 30
-"""A container that has crashed so often, last so recently, is between two crashes, even if it is Ready."""
+"""A container with this many restarts, the last one this recent, is crash-looping even if it is Ready."""
 
 
 def availability(api: Api) -> Availability:
-    """Look at all Deployments, StatefulSets, DaemonSets and pods, except those of scenarios.
+    """Check all Deployments, StatefulSets, DaemonSets and pods, except those of scenarios.
 
-    Sends four lists, and one of Events if a pod is missing or not ready; without the right to that, the reasons are
-    those in the objects.
+    Sends four list requests, plus one for Events if a pod is missing or not ready. Without permission to list
+    Events, the reasons come from the objects alone.
 
     Raises:
         CannotObserve: a list of workloads or pods failed.
@@ -52,7 +52,7 @@ def availability(api: Api) -> Availability:
 
 
 def _waiting(snapshot: Snapshot) -> Iterator[Ref]:
-    """Yield the workloads that lack a pod or have one that does not serve; a pod without any is its own."""
+    """Yield the workloads with a missing or unready pod. A standalone pod counts as a workload."""
     for ref, workload in snapshot.derived(Pods).workload.items():
         pod = snapshot.get(ref)
         if not is_ready(pod) or _has_just_crashed(snapshot, pod):
@@ -69,7 +69,7 @@ def _has_just_crashed(snapshot: Snapshot, pod: JsonObject) -> bool:
 
 
 def _must_be_ready(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether it is waited for without any finding: a workload that lacks a pod, or a running pod that is no task."""
+    """Whether to wait for an object even without a finding: it lacks pods, or is an unready service pod."""
     item = snapshot.get(ref)
     if ref.kind != "Pod":
         counted = counted_pods((ref.kind, ref.namespace, ref.name), item)
@@ -80,7 +80,7 @@ def _must_be_ready(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def _lasts(finding: Finding) -> bool:
-    """Whether it says more than that a pod is starting."""
+    """Whether a finding indicates more than a pod that is still starting."""
     return kind_of_trouble(finding.reason) != "other" or not (finding.young or finding.warning)
 
 

@@ -1,4 +1,4 @@
-"""Rollouts that cannot go on, because pods on absent nodes use up what may be unavailable."""
+"""Find rollouts that are blocked by pods on nodes that are not Ready."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ from clusterspec.text import counted, listed
 
 ROLLOUT_BLOCKED = Rule(
     "RolloutBlocked",
-    summary="A rollout reaches no further pod, because it waits for pods on nodes that are not Ready.",
+    summary="A rollout is blocked because it waits for pods on nodes that are not Ready.",
     remediation="Bring these nodes back, or let the rollout go on without them.",
-    failing="A laptop is away, and uses up the maxUnavailable of a DaemonSet that has been changed.",
-    harmless="The laptop is away, and all other nodes have the current template.",
+    failing="A laptop is offline, and uses up the maxUnavailable of a DaemonSet that has been changed.",
+    harmless="The laptop is offline, and all other nodes have the current template.",
     check="workloads",
     grace=300,
     needs=("Pod", "Node"),
@@ -30,9 +30,9 @@ ROLLOUT_BLOCKED = Rule(
 
 
 def blocked(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    """Yield that the ready pods of a workload keep an earlier template until a node comes back.
+    """Report a workload whose ready pods keep an old template until a node returns.
 
-    The finding does not lead to the node: that its absence is meant or accepted says nothing of the rollout.
+    The node is not listed as the cause: accepting that a node is offline must not hide the blocked rollout.
     """
     item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
     rollout = RolloutStatus(ref.kind, item)
@@ -45,7 +45,7 @@ def blocked(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         field, limit, nodes = _daemon_set_limit(snapshot, ref, [*pods.values()])
         outdated = _outdated_daemon_pods(rollout, serving) if len(nodes) >= limit else 0
         why = f"use up its {field} of {limit}"
-        remediation = f"Raise {field} above the number of nodes that may be away: `{ref.kubectl('edit')}`"
+        remediation = f"Raise {field} above the number of nodes that may be offline: `{ref.kubectl('edit')}`"
     elif ref.kind == "StatefulSet" and not rollout.partition:
         nodes, outdated = _awaited_nodes(snapshot, pods), sum(map(rollout.is_outdated, serving))
         why = "must be ready before it replaces another"

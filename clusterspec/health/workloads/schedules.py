@@ -1,4 +1,4 @@
-"""When a schedule is due: cron with five or six fields, its macros, and intervals, as Go's robfig/cron reads them."""
+"""Evaluate schedules as Go's robfig/cron does: five or six cron fields, macros and intervals."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _STARTS_COMPARED = 170
 """More than the hours of a week."""
 _OFFSET_HOURS = (*range(-12, 15), -9.5, -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 8.75, 9.5, 10.5, 12.75, 13.75)
 _ALL_ZONES = tuple(timezone(timedelta(hours=hours)) for hours in sorted(_OFFSET_HOURS, key=abs))
-"""Every offset from UTC that a place has, UTC first."""
+"""Every UTC offset in use, starting with UTC."""
 _WITH_SUMMER_TIME = (
     *("Africa/Cairo", "Africa/Casablanca", "Asia/Beirut", "Asia/Gaza", "Asia/Jerusalem", "Atlantic/Azores"),
     *("America/Adak", "America/Anchorage", "America/Chicago", "America/Denver", "America/Halifax"),
@@ -48,7 +48,7 @@ _WITH_SUMMER_TIME = (
     *("Europe/Athens", "Europe/Berlin", "Europe/Chisinau", "Europe/London"),
     *("Pacific/Auckland", "Pacific/Chatham", "Pacific/Easter", "Pacific/Norfolk"),
 )
-"""One place for each way in which clocks change."""
+"""One representative time zone for each daylight saving rule."""
 
 
 def missed(
@@ -67,10 +67,10 @@ def missed(
         snapshot: gives the present time.
         schedule: "0 3 * * *", "0 0 3 * * *" (seconds first), "0 3 ? * MON", "@daily" or "@every 6h".
         last: when it last ran, as Kubernetes writes a time.
-        zone: "Europe/Berlin". Without one a controller uses that of its host, which no object tells, so the schedule
+        zone: "Europe/Berlin". Without one a controller uses its host's zone, which is unknown, so the schedule
             must be overdue in every zone.
-        starts: so many starts must have passed.
-        late_seconds: and the last of them so long ago.
+        starts: the number of starts that must have been missed.
+        late_seconds: the minimum age of the last of those starts.
         last_was_due: `last` is exactly a time of the schedule, as ``lastScheduleTime`` is. That rules out most zones.
 
     """
@@ -103,7 +103,7 @@ def is_overdue(
 
 
 def longest_gap_seconds(snapshot: Snapshot, schedule: str) -> float:
-    """Return the longest time between two of its next starts, without summer time; 0 if it cannot be read."""
+    """Return the longest gap between upcoming starts, ignoring DST; 0 if the schedule is invalid."""
     prefixed = _ZONE_PREFIX.fullmatch(schedule.strip())
     try:
         starts = _starts_after(
@@ -133,7 +133,7 @@ def _passed_everywhere(
     def fits(zone: tzinfo) -> bool:
         return _starts_after(expression, since - timedelta(seconds=1), zone, 1) == [since]
 
-    # None fits if the schedule has been changed since.
+    # No zone matches if the schedule has changed since the last start.
     fitting = [*filter(fits, _ALL_ZONES)] if last_was_due else []
     due = _passed(expression, since, fitting or _ALL_ZONES, starts, deadline)
     if not due:
@@ -159,12 +159,12 @@ def _places() -> list[ZoneInfo]:
 
 
 def _starts_after(expression: str, since: datetime, zone: tzinfo, count: int) -> list[datetime]:
-    """Return them in UTC: Python adds to and compares the times of a place by its wall clock."""
+    """Return the next `count` starts in UTC, because Python does wall-clock arithmetic on local times."""
     if interval := _INTERVAL.fullmatch(expression):
         seconds = max(1, durations.seconds(interval[1]))
         return [since.astimezone(UTC) + timedelta(seconds=seconds * (number + 1)) for number in range(count)]
     cron = _without_hashes(_MACROS.get(expression.removesuffix("-random"), expression).replace("?", "*"))
-    # Without seconds, CronSim makes up for a start that summer time leaves out, as Debian's cron does and Go's not.
+    # Without a seconds field, CronSim catches up on a start skipped by DST. Debian's cron does so; Go's does not.
     with_seconds = f"0 {cron}" if len(cron.split()) == _FIELDS_WITHOUT_SECONDS else cron
     existing = filter(_exists, CronSim(with_seconds, since.astimezone(zone)))
     return [start.astimezone(UTC) for start in islice(existing, count)]
@@ -175,5 +175,5 @@ def _exists(local: datetime) -> bool:
 
 
 def _without_hashes(cron: str) -> str:
-    """An H, like K8up's "@daily-random", is a value of the controller's choice. Any value has the same period."""
+    """Replace each H field with 1. The controller picks the real value, but the period is the same."""
     return " ".join("1" if field == "H" else field for field in cron.split())

@@ -1,4 +1,4 @@
-"""Kinds of servers that many workloads share, and how a client's error tells which kind has refused it."""
+"""Recognize commonly shared servers, such as databases, from their clients' error messages."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ _FRAMES = 8
 
 @dataclass(frozen=True, slots=True)
 class ServerKind:
-    """programs: a pattern of the names of its images. words: of its drivers, and of refusals that only it sends."""
+    """A type of server.
+
+    programs: a pattern for its image names. words: a pattern for its client drivers and distinctive errors.
+    """
 
     name: str
     port: int
@@ -58,6 +61,6 @@ KINDS = (
 
 
 def refusing(log: str, error: str) -> ServerKind | None:
-    """Return the kind that an error names, or else the frames below it. Other lines tell of other servers."""
+    """Return the server type named in an error or its stack trace. Other lines may concern other servers."""
     frames = [text for text in log.rpartition(error)[2].splitlines()[1:_FRAMES] if text[:1].isspace()]
     return next((kind for text in (error, *frames) for kind in KINDS if re.search(kind.words, text)), None)
