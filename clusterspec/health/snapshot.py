@@ -19,10 +19,10 @@ from clusterspec.kube.objects import Objects, kind_of
 def moment(stamp: object) -> datetime | None:
     """Parse a Kubernetes timestamp; return None for any other value."""
     try:
-        found = datetime.fromisoformat(str(stamp))
+        parsed = datetime.fromisoformat(str(stamp))
     except ValueError:
         return None
-    return found if found.tzinfo else found.replace(tzinfo=UTC)
+    return parsed if parsed.tzinfo else parsed.replace(tzinfo=UTC)
 
 
 def last_seen(event: JsonObject) -> str:
@@ -99,11 +99,11 @@ class Snapshot(Objects):
         if ref.kind != "Event":
             super()._add(ref, item)
             return
-        about = part(item, "involvedObject")
-        kind = kind_of(str(about.get("kind")), about.get("apiVersion"))
-        within = "" if kind == "Node" else about.get("namespace") or ""
+        involved = part(item, "involvedObject")
+        kind = kind_of(str(involved.get("kind")), involved.get("apiVersion"))
+        namespace = "" if kind == "Node" else involved.get("namespace") or ""
         self.warnings.append(item)
-        self._about[Ref(kind, within, str(about.get("name")))].append(item)
+        self._about[Ref(kind, namespace, str(involved.get("name")))].append(item)
 
     def expecting(self, expectations: Expectations) -> Snapshot:
         """Return a copy of the snapshot that is evaluated with these expectations."""
@@ -115,17 +115,17 @@ class Snapshot(Objects):
         """Return an object's warning Events, latest first, optionally filtered by reason."""
         # An earlier object of this name has another UID. The kubelet gives a node's name as its UID.
         uid = part(self.get(ref), "metadata").get("uid")
-        own = (
+        matching_events = (
             event
             for event in self._about.get(ref, ())
             if (not uid or part(event, "involvedObject").get("uid") in {None, "", uid, ref.name})
             and (not reasons or event.get("reason") in reasons)
         )
-        return sorted(own, key=last_seen)[::-1]
+        return sorted(matching_events, key=last_seen)[::-1]
 
     def log(self, pod: Ref, container: str, *, previous: bool = False) -> str:
         """Return the last lines of a container; "" if there are none."""
-        return self.derived(_logs).get((pod, container, previous), "")
+        return self.derived(_index_logs).get((pod, container, previous), "")
 
     def age(self, stamp: object) -> float:
         """Return the seconds from a time to the snapshot; infinite if there is no time."""
@@ -133,5 +133,5 @@ class Snapshot(Objects):
         return (self.taken - then).total_seconds() if then else math.inf
 
 
-def _logs(snapshot: Snapshot) -> dict[tuple[Ref, str, bool], str]:
+def _index_logs(snapshot: Snapshot) -> dict[tuple[Ref, str, bool], str]:
     return {(log.pod, log.container, log.previous): log.text for log in snapshot.logs}

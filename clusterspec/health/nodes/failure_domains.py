@@ -24,7 +24,8 @@ from clusterspec.text import listed
 
 STOPS_WITH_DOMAIN = Rule(
     "StopsWithDomain",
-    summary="A workload or the control plane would not survive the loss of one failure domain (`cluster.failure_domains`).",
+    summary="A workload or the control plane would not survive the loss of one failure domain "
+    "(`cluster.failure_domains`).",
     remediation="Add a replica, or a node that can run the workload, in another failure domain.",
     failing="The only pod of a Deployment has its volume on a node of the zone `home`.",
     harmless="Its pod has no volume, and the zone `cloud` has room for it.",
@@ -87,63 +88,75 @@ class Loss:
 
 def domains(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]:
     """Return the nodes by their value of a label."""
-    found = defaultdict[str, list[Ref]](list)
+    nodes_by_value = defaultdict[str, list[Ref]](list)
     for ref, node in sorted(snapshot.of("Node").items()):
         if label in labels(node):
-            found[labels(node)[label]].append(ref)
-    return dict(sorted(found.items()))
+            nodes_by_value[labels(node)[label]].append(ref)
+    return dict(sorted(nodes_by_value.items()))
 
 
 def loss(snapshot: Snapshot, label: str, value: str) -> Loss:
     """Return the direct effects of losing the nodes with a label value. Knock-on failures are ignored."""
     lost = set(domains(snapshot, label)[value])
-    gone = {claim for claim in snapshot.of("PersistentVolumeClaim") if _is_only_on(snapshot, claim, lost)}
-    rest = (
+    lost_pvcs = {
+        claim for claim in snapshot.of("PersistentVolumeClaim") if _is_only_on(snapshot, claim, lost)
+    }
+    remaining_objects = (
         item
         for ref, item in snapshot.objects.items()
         if ref not in lost and not (ref.kind == "Pod" and node_of(item) in lost)
     )
-    cluster = Cluster(without_ours(Objects(rest, snapshot.taken, snapshot.complete)))
+    cluster = Cluster(without_ours(Objects(remaining_objects, snapshot.taken, snapshot.complete)))
     cluster.begin(())
     stopped: dict[Ref, str] = {}
     moved: list[Ref] = []
     pods = snapshot.derived(Pods)
     for workload in pods.of:
         ready = [pod for _, pod in pods.alive(workload) if is_ready(pod)]
-        hit = [pod for pod in ready if node_of(pod) in lost or _gone_claims(workload, pod, gone)]
-        if not hit or workload.kind in _NOT_MOVED or is_scratch(snapshot, workload):
+        affected_pods = [
+            pod for pod in ready if node_of(pod) in lost or _list_lost_pvcs(workload, pod, lost_pvcs)
+        ]
+        if not affected_pods or workload.kind in _NOT_MOVED or is_scratch(snapshot, workload):
             continue
-        obstacles = [why for pod in hit if (why := _obstacle(cluster, workload, pod, gone))]
-        left = len(ready) - len(obstacles)
-        if not left:
+        obstacles = [
+            obstacle
+            for pod in affected_pods
+            if (obstacle := _schedule_replacement(cluster, workload, pod, lost_pvcs))
+        ]
+        surviving_count = len(ready) - len(obstacles)
+        if not surviving_count:
             stopped[workload] = obstacles[0]
-        elif workload.kind == "StatefulSet" and len(ready) >= _SMALLEST_QUORUM and left <= len(ready) // 2:
-            stopped[workload] = f"{left} of its {len(ready)} pods remain, which is not a majority"
-        elif len(hit) == len(ready):
+        elif (
+            workload.kind == "StatefulSet"
+            and len(ready) >= _SMALLEST_QUORUM
+            and surviving_count <= len(ready) // 2
+        ):
+            stopped[workload] = f"{surviving_count} of its {len(ready)} pods remain, which is not a majority"
+        elif len(affected_pods) == len(ready):
             moved.append(workload)
     return Loss(
         f"{label}={value}",
         tuple(sorted(node.name for node in lost)),
-        _control_plane(snapshot, lost),
+        _explain_quorum_loss(snapshot, lost),
         stopped,
         tuple(moved),
-        tuple(_stored_there(snapshot, lost, gone)),
+        tuple(_find_lost_data(snapshot, lost, lost_pvcs)),
     )
 
 
-def _stored_there(snapshot: Snapshot, nodes: set[Ref], gone: set[Ref]) -> Iterator[GoneData]:
-    folders = {
-        claim for claim in snapshot.of("PersistentVolumeClaim") if _is_folder_of(snapshot, claim, nodes)
+def _find_lost_data(snapshot: Snapshot, nodes: set[Ref], gone: set[Ref]) -> Iterator[GoneData]:
+    host_path_pvcs = {
+        claim for claim in snapshot.of("PersistentVolumeClaim") if _is_host_path_on(snapshot, claim, nodes)
     }
-    there = gone | folders
+    local_pvcs = gone | host_path_pvcs
     for stored in data.every(snapshot):
-        if stored.claims and there.issuperset(stored.claims) and not stored.destination_of:
-            found = _gone_data(snapshot, stored, there | nodes)
-            is_settled = found.backup or found.doubt or gone.issuperset(stored.claims)
-            yield found if is_settled else replace(found, doubt=_MAY_BE_SHARED)
+        if stored.claims and local_pvcs.issuperset(stored.claims) and not stored.destination_of:
+            lost_data = _assess_lost_data(snapshot, stored, local_pvcs | nodes)
+            is_settled = lost_data.backup or lost_data.doubt or gone.issuperset(stored.claims)
+            yield lost_data if is_settled else replace(lost_data, doubt=_MAY_BE_SHARED)
 
 
-def _is_folder_of(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
+def _is_host_path_on(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
     """Whether a PVC is a hostPath without node affinity whose pods all run on these nodes."""
     spec = part(snapshot.get(volume_of(snapshot, claim)), "spec")
     pods = snapshot.derived(Users).pods.get(claim, ())
@@ -159,13 +172,13 @@ def _is_only_on(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
     return bool(reachable) and nodes.issuperset(reachable)
 
 
-def _gone_claims(workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> list[Ref]:
+def _list_lost_pvcs(workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> list[Ref]:
     return [claim for claim in claims_of(workload.namespace, pod["spec"]) if claim in gone]
 
 
-def _obstacle(cluster: Cluster, workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> str:
+def _schedule_replacement(cluster: Cluster, workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> str:
     """Try to schedule a pod's replacement. Return why it could not start, or "" on success."""
-    if claims := _gone_claims(workload, pod, gone):
+    if claims := _list_lost_pvcs(workload, pod, gone):
         return f"its volume {claims[0].name} is there"
     successor = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
     names = [claim.name for claim in claims_of(workload.namespace, pod["spec"])]
@@ -173,22 +186,28 @@ def _obstacle(cluster: Cluster, workload: Ref, pod: JsonObject, gone: Collection
     return f"no other node accepts it: {listed(sorted(set(reasons.values())), 3)}" if reasons else ""
 
 
-def _control_plane(snapshot: Snapshot, lost: Collection[Ref]) -> str:
-    every = [ref for ref, node in snapshot.of("Node").items() if is_control_plane(node)]
-    there = sum(node in lost for node in every)
-    has_majority = len(every) - there > len(every) // 2
-    return "" if not there or has_majority else f"{there} of the {len(every)} control-plane nodes are there"
+def _explain_quorum_loss(snapshot: Snapshot, lost: Collection[Ref]) -> str:
+    control_plane_nodes = [ref for ref, node in snapshot.of("Node").items() if is_control_plane(node)]
+    lost_count = sum(node in lost for node in control_plane_nodes)
+    has_majority = len(control_plane_nodes) - lost_count > len(control_plane_nodes) // 2
+    return (
+        ""
+        if not lost_count or has_majority
+        else f"{lost_count} of the {len(control_plane_nodes)} control-plane nodes are there"
+    )
 
 
-def _gone_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
+def _assess_lost_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
     """Determine which copies of lost data survive. `gone` holds the lost nodes and their PVCs."""
-    left: list[tuple[str, str]] = []
+    surviving_backups: list[tuple[str, str]] = []
     for backup, copied in stored.whole_copies:
         store = stores.of(snapshot, backup, copied)
-        if _is_left(store, gone):
-            left.append((copied.ended, _doubt_about(store, backup.plan)))
+        if _can_survive(store, gone):
+            surviving_backups.append((copied.ended, _explain_unknown_location(store, backup.plan)))
     last, doubt = max(
-        left, key=lambda pair: (not pair[1], pair[0]), default=("", _may_be_elsewhere(snapshot, stored, gone))
+        surviving_backups,
+        key=lambda pair: (not pair[1], pair[0]),
+        default=("", _explain_possible_backup(snapshot, stored, gone)),
     )
     users = snapshot.derived(Users)
     # data-vault-0 and data-vault-1
@@ -202,27 +221,25 @@ def _gone_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
     return GoneData(stored.ref, last, not gone.issuperset(peers), doubt)
 
 
-def _doubt_about(store: stores.Store, plan: Ref) -> str:
+def _explain_unknown_location(store: stores.Store, plan: Ref) -> str:
     if store.services:
         return f"it is in this cluster, behind {store.services[0]}, whose data may be there too"
     if store.is_in_cluster or store.is_elsewhere:
         return ""
-    return (
-        f"its location is unknown; set the annotation {stores.DECLARATION} on {plan} to its URL"
-    )
+    return f"its location is unknown; set the annotation {stores.DECLARATION} on {plan} to its URL"
 
 
-def _may_be_elsewhere(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> str:
+def _explain_possible_backup(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> str:
     """Return why data without a confirmed full backup may still have one outside the lost domain."""
     doubts = [stored.doubt] if all(copied.doubt != stored.doubt for copied in stored.copies.values()) else []
     for backup in stored.backups:
         if (copied := stored.copies.get(backup.plan)) and copied.doubt and not copied.part:
             store = stores.of(snapshot, backup, copied)
-            doubts += [copied.doubt] if _is_left(store, gone) else []
+            doubts += [copied.doubt] if _can_survive(store, gone) else []
     return next(filter(None, doubts), "")
 
 
-def _is_left(store: stores.Store, gone: set[Ref]) -> bool:
+def _can_survive(store: stores.Store, gone: set[Ref]) -> bool:
     return not (store.is_snapshot or store.is_on_node) and gone.isdisjoint((*store.claims, *store.nodes))
 
 
@@ -241,20 +258,20 @@ def lost_with_one_domain(snapshot: Snapshot) -> Iterator[Finding]:
             continue
         for value, nodes in by_value.items():
             if not all(is_away(snapshot, node) for node in nodes):
-                yield from _of_loss(loss(snapshot, label, value))
+                yield from _report_loss(loss(snapshot, label, value))
 
 
-def _of_loss(found: Loss) -> Iterator[Finding]:
-    if found.control_plane:
+def _report_loss(domain_loss: Loss) -> Iterator[Finding]:
+    if domain_loss.control_plane:
         yield Finding.of(
             STOPS_WITH_DOMAIN,
-            Ref("Node", "", found.nodes[0]),
-            f"without {found.domain} etcd has no majority, and no pod moves: {found.control_plane}",
+            Ref("Node", "", domain_loss.nodes[0]),
+            f"without {domain_loss.domain} etcd has no majority, and no pod moves: {domain_loss.control_plane}",
             remediation="Spread the control-plane nodes over three failure domains.",
         )
-    for workload, why in found.stopped.items():
-        yield Finding.of(STOPS_WITH_DOMAIN, workload, f"it stops without {found.domain}: {why}")
-    for stored in found.data:
+    for workload, reason in domain_loss.stopped.items():
+        yield Finding.of(STOPS_WITH_DOMAIN, workload, f"it stops without {domain_loss.domain}: {reason}")
+    for stored in domain_loss.data:
         if not (stored.backup or stored.has_peers or stored.doubt):
-            message = f"it is stored only in {found.domain}, and has no backup elsewhere"
+            message = f"it is stored only in {domain_loss.domain}, and has no backup elsewhere"
             yield Finding.of(DATA_IN_ONE_DOMAIN, stored.ref, message)

@@ -16,7 +16,8 @@ from clusterspec.kube.conditions import condition
 
 KUBELET_REFUSES = Rule(
     "KubeletRefuses",
-    summary="The API server cannot fetch logs from a node: the kubelet returns 401 or 403, or a certificate is rejected.",
+    summary="The API server cannot fetch logs from a node: the kubelet returns 401 or 403, or a certificate is "
+    "rejected.",
     remediation="Check the kubelet's serving certificate, and the API server's client certificate and its permissions.",
     failing="Every log request to a node fails with `x509: certificate has expired`.",
     harmless="The API server itself denies the user access to `pods/log`.",
@@ -41,11 +42,11 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         node = Ref("Node", "", table(snapshot.get(log.pod), "spec").get("nodeName") or "")
         if condition(snapshot.get(node), "Ready").get("status") != "True":
             continue
-        answer = Evidence(f"request for the log of {log.pod}", line(log.detail))
+        response = Evidence(f"request for the log of {log.pod}", line(log.detail))
         if log.why == Why.KUBELET_REFUSES:
-            message = f"authentication or authorization between the API server and its kubelet fails: {answer.text}"
-            yield Finding.of(KUBELET_REFUSES, node, message, answer, aside=True)
+            message = f"authentication or authorization between the API server and its kubelet fails: {response.text}"
+            yield Finding.of(KUBELET_REFUSES, node, message, response, aside=True)
         # A node that has just left is still Ready.
         elif log.why == Why.KUBELET_UNREACHABLE and not may_be_away(snapshot, node):
-            message = f"it is Ready, but the API server cannot reach its kubelet: {answer.text}"
-            yield Finding.of(KUBELET_UNREACHABLE, node, message, answer, aside=True)
+            message = f"it is Ready, but the API server cannot reach its kubelet: {response.text}"
+            yield Finding.of(KUBELET_UNREACHABLE, node, message, response, aside=True)

@@ -34,120 +34,129 @@ class Obstacle(NamedTuple):
 
 def obstacles(snapshot: Snapshot, budget: Ref) -> Iterator[Obstacle]:
     """Yield the reasons why an operator could not release its transient PodDisruptionBudget."""
-    above = owner(snapshot, budget)
-    if node := _node_of_manager(snapshot.get(budget)):
-        yield from _of_longhorn(snapshot, budget, node)
-    elif above is not None and above.kind.startswith("Cluster"):
-        yield from _of_primary(snapshot, above)
+    owner_ref = owner(snapshot, budget)
+    if node := _get_instance_manager_node(snapshot.get(budget)):
+        yield from _check_longhorn_drain(snapshot, budget, node)
+    elif owner_ref is not None and owner_ref.kind.startswith("Cluster"):
+        yield from _check_cnpg_switchover(snapshot, owner_ref)
 
 
-def _is_open(snapshot: Snapshot, node: Ref) -> bool:
+def _is_schedulable(snapshot: Snapshot, node: Ref) -> bool:
     return not (snapshot.lacks(node) or table(snapshot.get(node), "spec").get("unschedulable"))
 
 
-def _stopped(pods: dict[Ref, JsonObject], program: str) -> Iterator[Obstacle]:
+def _check_operator_ready(pods: dict[Ref, JsonObject], program: str) -> Iterator[Obstacle]:
     if pods and not any(map(is_ready, pods.values())):
-        yield Obstacle(f"{program}, which must release it, is not ready", f"Get {program} ready.", next(iter(pods)))
+        yield Obstacle(
+            f"{program}, which must release it, is not ready", f"Get {program} ready.", next(iter(pods))
+        )
 
 
 def _is_operator(pod: JsonObject) -> bool:
     return table(pod, "metadata", "labels").get("app.kubernetes.io/name") == "cloudnative-pg"
 
 
-def _of_primary(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacle]:
+def _check_cnpg_switchover(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacle]:
     """Yield the obstacles to a CloudNativePG switchover.
 
     The operator switches to a ready replica on another node once all instances are ready or one has failed.
     """
     pods = {ref: pod for ref, pod in snapshot.of("Pod").items() if is_alive(pod)}
     operator = {ref: pod for ref, pod in pods.items() if _is_operator(pod)}
-    yield from _stopped(operator, "the operator")
+    yield from _check_operator_ready(operator, "the operator")
     for ref, item in snapshot.of("Deployment").items() if not operator else ():
         if _is_operator(template(item)) and snapshot.knows("Pod", ref.namespace):
             yield Obstacle("the operator, which must release it, has no pod", "Start the operator.", ref)
     if table(snapshot.get(cluster), "metadata", "annotations").get(_RECONCILIATION) == "disabled":
-        why = f"reconciliation of {cluster} is disabled, so it does not switch over"
-        yield Obstacle(why, f"Remove its annotation {_RECONCILIATION}.", cluster)
+        reason = f"reconciliation of {cluster} is disabled, so it does not switch over"
+        yield Obstacle(reason, f"Remove its annotation {_RECONCILIATION}.", cluster)
     roles = {
         ref: labels(pod).get("cnpg.io/instanceRole")
         for ref, pod in pods.items()
         if ref.namespace == cluster.namespace and owner(snapshot, ref) == cluster
     }
-    taken = {node_fit.node_of(pods[ref]) for ref, role in roles.items() if role == "primary"}
+    primary_nodes = {node_fit.node_of(pods[ref]) for ref, role in roles.items() if role == "primary"}
     replicas = [ref for ref, role in roles.items() if role == "replica"]
     spec, status = table(snapshot.get(cluster), "spec"), table(snapshot.get(cluster), "status")
-    wanted, ready = spec.get("instances"), status.get("readyInstances")
+    desired_instances, ready = spec.get("instances"), status.get("readyInstances")
     has_failed = table(status, "instancesStatus").get("failed")
     if (
-        isinstance(wanted, int)
+        isinstance(desired_instances, int)
         and isinstance(ready, int)
-        and ready < wanted
+        and ready < desired_instances
         and (ready <= 1 or not has_failed)
     ):
-        why = f"only {ready} of the {wanted} instances of {cluster} are ready, so it does not switch over"
-        yield Obstacle(why, "Get all its instances ready.", cluster)
+        reason = f"only {ready} of the {desired_instances} instances of {cluster} are ready, so it does not switch over"
+        yield Obstacle(reason, "Get all its instances ready.", cluster)
     elif (replicas or not snapshot.get(cluster)) and not any(
-        is_ready(pods[ref]) and _could_run_beyond(snapshot, ref, taken) for ref in replicas
+        is_ready(pods[ref]) and _can_run_elsewhere(snapshot, ref, primary_nodes) for ref in replicas
     ):
-        why = f"{cluster} has no ready replica that is on another node, or could move there"
-        yield Obstacle(why, "Give it a replica on another node.", cluster)
+        reason = f"{cluster} has no ready replica that is on another node, or could move there"
+        yield Obstacle(reason, "Give it a replica on another node.", cluster)
 
 
-def _could_run_beyond(snapshot: Snapshot, pod: Ref, taken: set[Ref]) -> bool:
+def _can_run_elsewhere(snapshot: Snapshot, pod: Ref, primary_nodes: set[Ref]) -> bool:
     """Whether a replica runs, or could run, on a schedulable node other than the primary's.
 
     A drain evicts a replica from the primary's node, and the operator waits for it to return elsewhere.
     """
     node, spec = node_fit.node_of(snapshot.get(pod)), table(snapshot.get(pod), "spec")
-    nodes = node_fit.eligible(snapshot, pod.namespace, spec) if node in taken else [node]
-    return any(other not in taken and _is_open(snapshot, other) for other in nodes)
+    nodes = node_fit.eligible(snapshot, pod.namespace, spec) if node in primary_nodes else [node]
+    return any(other not in primary_nodes and _is_schedulable(snapshot, other) for other in nodes)
 
 
-def _node_of_manager(budget: JsonObject) -> str:
+def _get_instance_manager_node(budget: JsonObject) -> str:
     return str(table(budget, "spec", "selector", "matchLabels").get("longhorn.io/node") or "")
 
 
-def _of_kind(snapshot: Snapshot, kind: str, namespace: str) -> dict[Ref, JsonObject]:
+def _list_longhorn_objects(snapshot: Snapshot, kind: str, namespace: str) -> dict[Ref, JsonObject]:
     """Return Longhorn's objects of a kind. Another product may define a kind with the same name."""
-    every = {**snapshot.of(kind, namespace), **snapshot.of(f"{kind}.{_LONGHORN}", namespace)}
-    return {ref: item for ref, item in every.items() if group_kind(item) == (_LONGHORN, kind)}
+    candidates = {**snapshot.of(kind, namespace), **snapshot.of(f"{kind}.{_LONGHORN}", namespace)}
+    return {ref: item for ref, item in candidates.items() if group_kind(item) == (_LONGHORN, kind)}
 
 
-def _of_longhorn(snapshot: Snapshot, budget: Ref, node: str) -> Iterator[Obstacle]:
+def _check_longhorn_drain(snapshot: Snapshot, budget: Ref, node: str) -> Iterator[Obstacle]:
     """Yield the reasons why Longhorn would keep a node's PodDisruptionBudget.
 
     Longhorn deletes it once no volume is attached to the node and the drain policy allows losing each replica there.
     """
-    namespace, here = budget.namespace, Ref("Node", "", node)
+    namespace, node_ref = budget.namespace, Ref("Node", "", node)
     on_node = {
-        ref: pod for ref, pod in snapshot.of("Pod").items() if node_fit.node_of(pod) == here and is_alive(pod)
+        ref: pod
+        for ref, pod in snapshot.of("Pod").items()
+        if node_fit.node_of(pod) == node_ref and is_alive(pod)
     }
     managers = {ref: pod for ref, pod in on_node.items() if labels(pod).get("app") == "longhorn-manager"}
-    yield from _stopped(managers, "Longhorn's manager")
-    volumes = _of_kind(snapshot, "Volume", namespace)
-    yield from _attached_for_good(snapshot, on_node, {ref.name for ref in volumes})
-    settings = {ref.name: item.get("value") for ref, item in _of_kind(snapshot, "Setting", namespace).items()}
+    yield from _check_operator_ready(managers, "Longhorn's manager")
+    volumes = _list_longhorn_objects(snapshot, "Volume", namespace)
+    yield from _check_daemon_set_volumes(snapshot, on_node, {ref.name for ref in volumes})
+    settings = {
+        ref.name: item.get("value")
+        for ref, item in _list_longhorn_objects(snapshot, "Setting", namespace).items()
+    }
     policy = settings.get("node-drain-policy")
     selector = table(snapshot.get(budget), "spec", "selector", "matchLabels")
     if policy == _ALLOWS_ALL or selector.get("longhorn.io/instance-manager-type") == "engine":
         return
-    guarded = {_node_of_manager(item) for item in snapshot.all("PodDisruptionBudget", namespace)} - {""}
-    others = {name for name in guarded - {node} if _is_open(snapshot, Ref("Node", "", name))}
+    guarded = {
+        _get_instance_manager_node(item) for item in snapshot.all("PodDisruptionBudget", namespace)
+    } - {""}
+    other_nodes = {name for name in guarded - {node} if _is_schedulable(snapshot, Ref("Node", "", name))}
     replicas = defaultdict[str, list[JsonObject]](list)
-    for replica in _of_kind(snapshot, "Replica", namespace).values():
+    for replica in _list_longhorn_objects(snapshot, "Replica", namespace).values():
         replicas[str(table(replica, "spec").get("volumeName"))].append(replica)
     for ref, volume in volumes.items():
         spec = table(volume, "spec")
-        holders = {table(replica, "spec").get("nodeID") for replica in replicas[ref.name]}
+        replica_nodes = {table(replica, "spec").get("nodeID") for replica in replicas[ref.name]}
         may_share = (
             settings.get("replica-soft-anti-affinity") == "true"
             or spec.get("replicaSoftAntiAffinity") == "enabled"
         )
         can_move = spec.get("dataLocality") != "strict-local" and bool(
-            others if may_share else others - holders
+            other_nodes if may_share else other_nodes - replica_nodes
         )
         status = table(volume, "status")
-        is_last = _has_the_last(replicas[ref.name], node, others)
+        is_last = _has_last_replica(replicas[ref.name], node, other_nodes)
         if not replicas[ref.name]:
             # The volume's only replica is not in the snapshot. Whichever node holds it cannot be drained.
             is_last = spec.get("numberOfReplicas") == 1 and node == (
@@ -157,19 +166,22 @@ def _of_longhorn(snapshot: Snapshot, budget: Ref, node: str) -> Iterator[Obstacl
         if policy == _ALLOWS_STOPPED and status.get("state") == "detached":
             continue
         if policy in (_EVICTS_ALL, _EVICTS_THE_LAST):
-            if not can_move and (is_last or (policy == _EVICTS_ALL and node in holders)):
-                why = f"Longhorn must move a replica of {ref} from the node {node}, and no other can take it"
-                yield Obstacle(why, "Add a node for it, or change Longhorn's node-drain-policy.", ref)
+            if not can_move and (is_last or (policy == _EVICTS_ALL and node in replica_nodes)):
+                reason = (
+                    f"Longhorn must move a replica of {ref} from the node {node}, and no other can take it"
+                )
+                yield Obstacle(reason, "Add a node for it, or change Longhorn's node-drain-policy.", ref)
         elif is_last:
-            why = f"the node {node} has the last healthy replica of {ref}"
-            yield Obstacle(why, "Give the volume a replica on another node.", ref)
+            reason = f"the node {node} has the last healthy replica of {ref}"
+            yield Obstacle(reason, "Give the volume a replica on another node.", ref)
 
 
-def _has_the_last(replicas: list[JsonObject], node: str, others: set[str]) -> bool:
+def _has_last_replica(replicas: list[JsonObject], node: str, other_nodes: set[str]) -> bool:
     """Whether a node has data of a volume that no healthy replica on the other nodes has."""
     specs = [table(replica, "spec") for replica in replicas]
     if any(
-        spec.get("nodeID") in others and spec.get("healthyAt") and not spec.get("failedAt") for spec in specs
+        spec.get("nodeID") in other_nodes and spec.get("healthyAt") and not spec.get("failedAt")
+        for spec in specs
     ):
         return False
     return any(
@@ -177,7 +189,7 @@ def _has_the_last(replicas: list[JsonObject], node: str, others: set[str]) -> bo
     )
 
 
-def _attached_for_good(
+def _check_daemon_set_volumes(
     snapshot: Snapshot, pods: dict[Ref, JsonObject], volumes: set[str]
 ) -> Iterator[Obstacle]:
     """Yield an obstacle for each volume that stays attached because a drain skips DaemonSet pods.
@@ -189,5 +201,5 @@ def _attached_for_good(
             for claim in node_fit.claims_of(ref.namespace, table(pod, "spec")):
                 is_shared = "ReadWriteMany" in (table(snapshot.get(claim), "spec").get("accessModes") or ())
                 if node_fit.volume_of(snapshot, claim).name in volumes and not is_shared:
-                    why = f"{ref}, which a drain does not evict, keeps the volume of {claim} attached"
-                    yield Obstacle(why, "Stop that pod before the drain.", ref)
+                    reason = f"{ref}, which a drain does not evict, keeps the volume of {claim} attached"
+                    yield Obstacle(reason, "Stop that pod before the drain.", ref)

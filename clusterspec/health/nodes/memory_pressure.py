@@ -32,9 +32,9 @@ NODE_STARVED = Rule(
     needs=("Pod",),
 )
 
-_TOGETHER_SECONDS = 600
-_FEWEST_WORKLOADS = 3
-_ENDS = (CRASH_LOOP_BACK_OFF, OOM_KILLED, LIVENESS_PROBE_FAILED, STARTUP_PROBE_FAILED)
+_CORRELATION_SECONDS = 600
+_MIN_WORKLOADS = 3
+_TERMINATION_RULES = (CRASH_LOOP_BACK_OFF, OOM_KILLED, LIVENESS_PROBE_FAILED, STARTUP_PROBE_FAILED)
 _NODE_EVENTS = ("SystemOOM", "EvictionThresholdMet")
 
 
@@ -47,44 +47,46 @@ class _Sign:
     newest: float
 
     def covers(self, age: float) -> bool:
-        return self.newest - _TOGETHER_SECONDS <= age <= self.oldest + _TOGETHER_SECONDS
+        return self.newest - _CORRELATION_SECONDS <= age <= self.oldest + _CORRELATION_SECONDS
 
 
-def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
+def folded(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings, adding an out-of-memory node as the cause of its containers' failures."""
-    failing = {pod for finding in found if _is_an_end(finding) for pod in finding.related}
-    ended = _ended_by_node(snapshot, {node_of(snapshot.get(pod)) for pod in failing})
+    failing = {pod for finding in findings if _is_termination(finding) for pod in finding.related}
+    ended = _group_restarts_by_node(snapshot, {node_of(snapshot.get(pod)) for pod in failing})
     starved: dict[Ref, Ref] = {}
     for node, containers in ended.items():
         victims = [container for container in containers if _may_be_a_victim(container)]
-        for sign in _signs(snapshot, node, victims):
-            near = [one for one in victims if sign.covers(snapshot.age(one.ended.get("finishedAt")))]
-            pods = {one.ref for one in near} & failing
-            if len({one.workload for one in near}) >= _FEWEST_WORKLOADS and len(pods) > 1:
+        for sign in _find_pressure_signs(snapshot, node, victims):
+            coinciding = [
+                victim for victim in victims if sign.covers(snapshot.age(victim.ended.get("finishedAt")))
+            ]
+            pods = {victim.ref for victim in coinciding} & failing
+            if len({victim.workload for victim in coinciding}) >= _MIN_WORKLOADS and len(pods) > 1:
                 starved.update(dict.fromkeys(pods, node))
                 # A node that reports the pressure itself has its finding already.
                 if condition(snapshot.get(node), "MemoryPressure").get("status") != "True":
-                    yield _finding(node, sign, near)
+                    yield _build_finding(node, sign, coinciding)
                 break
-    for finding in found:
-        nodes = [starved[pod] for pod in finding.related if pod in starved and _is_an_end(finding)]
+    for finding in findings:
+        nodes = [starved[pod] for pod in finding.related if pod in starved and _is_termination(finding)]
         yield replace(finding, because=(*finding.because, *nodes)) if nodes else finding
 
 
-def _is_an_end(finding: Finding) -> bool:
-    return finding.rule in _ENDS and not finding.young
+def _is_termination(finding: Finding) -> bool:
+    return finding.rule in _TERMINATION_RULES and not finding.young
 
 
-def _ended_by_node(snapshot: Snapshot, nodes: set[Ref]) -> dict[Ref, list[Container]]:
-    found = defaultdict[Ref, list[Container]](list)
+def _group_restarts_by_node(snapshot: Snapshot, nodes: set[Ref]) -> dict[Ref, list[Container]]:
+    containers_by_node = defaultdict[Ref, list[Container]](list)
     for ref, pod in snapshot.of("Pod").items() if nodes else ():
         if (node := node_of(pod)).name and node in nodes and is_alive(pod):
-            found[node] += (
+            containers_by_node[node] += (
                 Container(snapshot, snapshot.derived(Pods).top(ref), ref, status, 0)
                 for status in restarts.statuses(pod)
                 if status.get("restartCount") and restarts.last_end(status).get("finishedAt")
             )
-    return found
+    return containers_by_node
 
 
 def _may_be_a_victim(container: Container) -> bool:
@@ -99,14 +101,14 @@ def _may_be_a_victim(container: Container) -> bool:
     return ended.get("exitCode") in restarts.SIGNALLED
 
 
-def _signs(snapshot: Snapshot, node: Ref, victims: Sequence[Container]) -> Iterator[_Sign]:
+def _find_pressure_signs(snapshot: Snapshot, node: Ref, victims: Sequence[Container]) -> Iterator[_Sign]:
     pressure = condition(snapshot.get(node), "MemoryPressure")
     if pressure.get("status") == "True":
         yield _Sign(of_condition(node, pressure), snapshot.age(pressure.get("lastTransitionTime")), 0)
-    elif _is_over(snapshot, node):
+    elif _has_past_pressure(snapshot, node):
         age = snapshot.age(pressure["lastTransitionTime"])
-        words = f"the pressure ended at {pressure['lastTransitionTime']}"
-        yield _Sign(Evidence(f"condition MemoryPressure of {node}", words), age, age)
+        description = f"the pressure ended at {pressure['lastTransitionTime']}"
+        yield _Sign(Evidence(f"condition MemoryPressure of {node}", description), age, age)
     for event in snapshot.events(node, *_NODE_EVENTS):
         if event["reason"] == "SystemOOM" or "memory" in str(event.get("message")):
             age = snapshot.age(last_seen(event))
@@ -114,11 +116,11 @@ def _signs(snapshot: Snapshot, node: Ref, victims: Sequence[Container]) -> Itera
     for container in victims:
         if container.ended.get("reason") == "OOMKilled":
             age = snapshot.age(container.ended["finishedAt"])
-            words = f"container {container.status['name']} was OOMKilled, and has no memory limit"
-            yield _Sign(Evidence(f"last state of {container.ref}", words), age, age)
+            description = f"container {container.status['name']} was OOMKilled, and has no memory limit"
+            yield _Sign(Evidence(f"last state of {container.ref}", description), age, age)
 
 
-def _is_over(snapshot: Snapshot, node: Ref) -> bool:
+def _has_past_pressure(snapshot: Snapshot, node: Ref) -> bool:
     """Whether a node had memory pressure that has ended.
 
     MemoryPressure also changes together with Ready when a node starts or returns; such changes are ignored.
@@ -126,14 +128,17 @@ def _is_over(snapshot: Snapshot, node: Ref) -> bool:
     item = snapshot.get(node)
     changed = condition(item, "MemoryPressure").get("lastTransitionTime")
     others = (condition(item, name).get("lastTransitionTime") for name in ("Ready", "PIDPressure"))
-    return restarts.seconds_between(max(filter(None, others), default=""), changed) > _TOGETHER_SECONDS
+    return restarts.seconds_between(max(filter(None, others), default=""), changed) > _CORRELATION_SECONDS
 
 
-def _finding(node: Ref, sign: _Sign, victims: Sequence[Container]) -> Finding:
+def _build_finding(node: Ref, sign: _Sign, victims: Sequence[Container]) -> Finding:
     times = sorted(str(container.ended["finishedAt"]) for container in victims)
     workloads = dict.fromkeys(container.workload for container in victims)
-    unrequested = sum(not part(one.spec, "resources", "requests").get("memory") for one in victims)
-    message = f"it ran out of memory, and {counted(len(victims), 'container')} terminated between {times[0]} and {times[-1]}"
+    unrequested = sum(not part(victim.spec, "resources", "requests").get("memory") for victim in victims)
+    message = (
+        f"it ran out of memory, and {counted(len(victims), 'container')} terminated between {times[0]} and "
+        f"{times[-1]}"
+    )
     return Finding.of(
         NODE_STARVED,
         node,

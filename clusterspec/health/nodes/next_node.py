@@ -53,7 +53,8 @@ SYSTEM_POD_NOT_READY = Rule(
 )
 LAST_REPLICA = Rule(
     "LastReplica",
-    summary="Before a drain: a workload is degraded, and draining one node would cost it its last ready pods or its quorum.",
+    summary="Before a drain: a workload is degraded, and draining one node would cost it its last ready pods "
+    "or its quorum.",
     remediation="Get all its pods ready first.",
     failing="Two of the three pods of a StatefulSet are ready.",
     harmless="None of its pods is ready, so a drain changes nothing.",
@@ -106,17 +107,19 @@ def nodes_out_of_service(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(CORDONED, node, "it is cordoned, and takes no new pods", remediation=remediation)
     yield from (finding for finding in findings(snapshot) if finding.rule is NODE_UNHEALTHY)
     if snapshot.expectations.before_drain:
-        yield from _system_pods_not_ready(snapshot)
+        yield from _check_system_pods(snapshot)
 
 
-def _system_pods_not_ready(snapshot: Snapshot) -> Iterator[Finding]:
+def _check_system_pods(snapshot: Snapshot) -> Iterator[Finding]:
     """Report unready static pods (etcd, control plane) and critical DaemonSet pods (network, storage)."""
     present = set(_present_nodes(snapshot))
     for ref, pod in snapshot.of("Pod").items():
-        above, node = owner(snapshot, ref), node_of(pod)
+        owner_ref, node = owner(snapshot, ref), node_of(pod)
         is_critical = table(pod, "spec").get("priorityClassName") == "system-node-critical"
-        is_of_node = above and (above.kind == "Node" or (above.kind == "DaemonSet" and is_critical))
-        if is_of_node and node in present and is_alive(pod) and not is_ready(pod):
+        is_system_pod = owner_ref and (
+            owner_ref.kind == "Node" or (owner_ref.kind == "DaemonSet" and is_critical)
+        )
+        if is_system_pod and node in present and is_alive(pod) and not is_ready(pod):
             workload = snapshot.derived(Pods).top(ref)
             message = f"its {ref} is not ready"
             yield Finding.of(SYSTEM_POD_NOT_READY, node, message, related=(ref,), because=(workload,))
@@ -127,26 +130,31 @@ def evictions_unsafe(snapshot: Snapshot) -> Iterator[Finding]:
     yield from disruption_budgets.blocked(snapshot)
     yield from (finding for finding in findings(snapshot) if finding.rule is BUDGETS_OVERLAP)
     if snapshot.expectations.before_drain:
-        yield from _last_replicas(snapshot)
+        yield from _check_last_replicas(snapshot)
 
 
-def _last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
+def _check_last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
     pods = snapshot.derived(Pods)
     for workload in pods.of:
         item = snapshot.get(workload)
         instances = table(item, "spec").get("instances")
-        wanted = instances if isinstance(instances, int) else desired(workload, item)
+        desired_count = instances if isinstance(instances, int) else desired(workload, item)
         ready = Counter(node_of(pod).name for _, pod in pods.alive(workload) if is_ready(pod))
-        if workload.kind in {"DaemonSet", "Job", "CronJob"} or not 0 < ready.total() < wanted:
+        if workload.kind in {"DaemonSet", "Job", "CronJob"} or not 0 < ready.total() < desired_count:
             continue
-        node, most = ready.most_common(1)[0]
-        left = ready.total() - most
+        node, on_node_count = ready.most_common(1)[0]
+        remaining = ready.total() - on_node_count
         has_quorum = (
-            workload.kind == "StatefulSet" and wanted >= _SMALLEST_QUORUM and ready.total() > wanted // 2
+            workload.kind == "StatefulSet"
+            and desired_count >= _SMALLEST_QUORUM
+            and ready.total() > desired_count // 2
         )
-        if not left or (has_quorum and left <= wanted // 2):
-            effect = "its majority" if left else "all of them"
-            message = f"only {ready.total()} of its {wanted} pods are ready, and draining node {node} would remove {effect}"
+        if not remaining or (has_quorum and remaining <= desired_count // 2):
+            effect = "its majority" if remaining else "all of them"
+            message = (
+                f"only {ready.total()} of its {desired_count} pods are ready, and draining node {node} "
+                f"would remove {effect}"
+            )
             yield Finding.of(LAST_REPLICA, workload, message, because=(workload,))
 
 
@@ -154,10 +162,10 @@ def would_not_come_back(snapshot: Snapshot) -> Iterator[Finding]:
     """Report running pods that could not restart: no eligible node, no capacity, or a missing object."""
 
     def works(workload: Ref) -> bool:
-        is_lasting = workload.kind in {"Deployment", "StatefulSet", "DaemonSet"} and not is_scratch(
+        is_long_running = workload.kind in {"Deployment", "StatefulSet", "DaemonSet"} and not is_scratch(
             snapshot, workload
         )
-        return is_lasting and any(is_ready(pod) for _, pod in snapshot.derived(Pods).alive(workload))
+        return is_long_running and any(is_ready(pod) for _, pod in snapshot.derived(Pods).alive(workload))
 
     for finding in findings(snapshot):
         is_needed = finding.rule in {NOT_FOUND, KEY_NOT_FOUND} and finding.object.kind in _NEEDED_AT_START
@@ -189,14 +197,16 @@ def running_backups(snapshot: Snapshot) -> Iterator[Finding]:
 def version_skew(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the kubelets and API servers whose versions may not work together."""
     kubelets = {
-        node: int(found[1])
+        node: int(version_match[1])
         for node in _present_nodes(snapshot)
         if (
-            found := _MINOR.search(str(table(snapshot.get(node), "status", "nodeInfo").get("kubeletVersion")))
+            version_match := _MINOR.search(
+                str(table(snapshot.get(node), "status", "nodeInfo").get("kubeletVersion"))
+            )
         )
     }
     # Without their pods, as in k3s, the API servers have the version of their nodes.
-    servers = _api_servers(snapshot) or {
+    servers = _get_api_server_minors(snapshot) or {
         node: minor for node, minor in kubelets.items() if is_control_plane(snapshot.get(node))
     }
     if not servers:
@@ -219,13 +229,13 @@ def version_skew(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(VERSION_SKEW, node, message, remediation="Upgrade this node first.")
 
 
-def _api_servers(snapshot: Snapshot) -> dict[Ref, int]:
+def _get_api_server_minors(snapshot: Snapshot) -> dict[Ref, int]:
     return {
-        ref: int(found[1])
+        ref: int(version_match[1])
         for ref, pod in snapshot.of("Pod", "kube-system").items()
         for container in containers(pod)
         if container["name"] == "kube-apiserver" and is_alive(pod)
-        if (found := _MINOR.search(str(container.get("image"))))
+        if (version_match := _MINOR.search(str(container.get("image"))))
     }
 
 

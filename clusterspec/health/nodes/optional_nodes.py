@@ -50,13 +50,13 @@ def _matches(selector: str, name: str, node: JsonObject) -> bool:
 
 def may_be_away(snapshot: Snapshot, node: Ref | str) -> bool:
     """Whether a node, given by reference or name, is configured as optional."""
-    ref = _ref(node)
+    ref = _to_node_ref(node)
     return bool(ref.name) and is_optional(snapshot.expectations.optional_nodes, ref.name, snapshot.get(ref))
 
 
 def is_away(snapshot: Snapshot, node: Ref | str) -> bool:
     """Whether an optional node is not Ready, or is known to have left the cluster."""
-    ref = _ref(node)
+    ref = _to_node_ref(node)
     if not may_be_away(snapshot, ref):
         return False
     if ref not in snapshot.objects:
@@ -69,8 +69,11 @@ def advice(snapshot: Snapshot, node: Ref, otherwise: str) -> str:
     item = snapshot.get(node)
     if condition(item, "Ready").get("status") != "Unknown" or is_control_plane(item):
         return otherwise
-    return f"If the node is allowed to be offline, add it to optional_nodes. If not, {otherwise[0].lower()}{otherwise[1:]}"
+    return (
+        "If the node is allowed to be offline, add it to optional_nodes. If not, "
+        f"{otherwise[0].lower()}{otherwise[1:]}"
+    )
 
 
-def _ref(node: Ref | str) -> Ref:
+def _to_node_ref(node: Ref | str) -> Ref:
     return node if isinstance(node, Ref) else Ref("Node", "", node)

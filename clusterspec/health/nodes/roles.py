@@ -22,31 +22,31 @@ _HINTED = re.compile(
     rf"|(?:[\w.-]+/)?(?:dedicated|(?:node[-_]?)?(?:role|type))={_ANY_ROLE}"
 )
 """Hand-written control-plane labels. They suffice to withhold advice, but not to count toward quorum."""
-_OF_SYSTEM_PODS = "CriticalAddonsOnly"
+_SYSTEM_PODS_TAINT = "CriticalAddonsOnly"
 _COMPONENTS = ("kube-apiserver", "etcd")
 
 
 def is_control_plane(node: JsonObject) -> bool:
     """Whether a node has its distribution's control-plane label or taint."""
-    return any(map(_DECLARED.fullmatch, _marks(node)))
+    return any(map(_DECLARED.fullmatch, _list_labels_and_taints(node)))
 
 
 def reserves(key: str, value: str = "") -> bool:
     """Whether a label or taint reserves a node for system components."""
     mark = f"{key}={value}"
-    return key == _OF_SYSTEM_PODS or bool(_DECLARED.fullmatch(mark) or _HINTED.fullmatch(mark))
+    return key == _SYSTEM_PODS_TAINT or bool(_DECLARED.fullmatch(mark) or _HINTED.fullmatch(mark))
 
 
 def reserved(snapshot: Snapshot) -> frozenset[Ref]:
     """Return the nodes reserved by labels, taints or static pods. Advice must never open them to workloads."""
-    return snapshot.derived(_reserved)
+    return snapshot.derived(_find_reserved_nodes)
 
 
-def _reserved(snapshot: Snapshot) -> frozenset[Ref]:
+def _find_reserved_nodes(snapshot: Snapshot) -> frozenset[Ref]:
     marked = (
         ref
         for ref, node in snapshot.of("Node").items()
-        if any(reserves(*mark.split("=", 1)) for mark in _marks(node))
+        if any(reserves(*mark.split("=", 1)) for mark in _list_labels_and_taints(node))
     )
     hosting = (
         Ref("Node", "", part(snapshot.get(pod), "spec").get("nodeName", ""))
@@ -56,23 +56,28 @@ def _reserved(snapshot: Snapshot) -> frozenset[Ref]:
     return frozenset((*marked, *hosting))
 
 
-def _marks(node: JsonObject) -> list[str]:
+def _list_labels_and_taints(node: JsonObject) -> list[str]:
     taints = ((taint["key"], taint.get("value")) for taint in parts(node, "spec", "taints"))
     return [f"{key}={value or ''}" for key, value in (*labels(node).items(), *taints)]
 
 
 def advice_on_cordon(snapshot: Snapshot, node: Ref) -> str:
     """Return what to do about a cordoned node."""
-    return _if_reserved(snapshot, node) or f"If its maintenance is over: `kubectl uncordon {node.name}`"
+    return (
+        _advise_if_reserved(snapshot, node) or f"If its maintenance is over: `kubectl uncordon {node.name}`"
+    )
 
 
 def advice_on_taint(snapshot: Snapshot, node: Ref) -> str:
     """Return what to do about a taint that keeps pods off the only node that otherwise fits them."""
     return (
-        _if_reserved(snapshot, node) or "If these pods are meant to run there, let them tolerate the taint."
+        _advise_if_reserved(snapshot, node)
+        or "If these pods are meant to run there, let them tolerate the taint."
     )
 
 
-def _if_reserved(snapshot: Snapshot, node: Ref) -> str:
-    advice = f"A control-plane node may be unschedulable on purpose. Find out why: `{node.kubectl('describe')}`"
+def _advise_if_reserved(snapshot: Snapshot, node: Ref) -> str:
+    advice = (
+        f"A control-plane node may be unschedulable on purpose. Find out why: `{node.kubectl('describe')}`"
+    )
     return advice if node in reserved(snapshot) else ""

@@ -84,14 +84,14 @@ class ContainerStatus:
     def _is_task(self) -> bool:
         return part(self.pod, "spec").get("restartPolicy", "Always") != "Always"
 
-    def _events(self, reason: str, beginning: str) -> list[JsonObject]:
+    def _events(self, reason: str, message_prefix: str) -> list[JsonObject]:
         # spec.containers{app}
-        own = {"", f"{self._name}}}"}
+        field_suffixes = {"", f"{self._name}}}"}
         return [
             event
             for event in self.snapshot.events(self.ref, reason)
-            if part(event, "involvedObject").get("fieldPath", "").partition("{")[2] in own
-            and str(event.get("message")).startswith(beginning)
+            if part(event, "involvedObject").get("fieldPath", "").partition("{")[2] in field_suffixes
+            and str(event.get("message")).startswith(message_prefix)
         ]
 
     def _probe(self, kind: Kind) -> Probe:
@@ -110,8 +110,8 @@ class ContainerStatus:
     def _is_between_crashes(self) -> bool:
         """Whether the container has crashed repeatedly and its current run is too short to prove recovery."""
         ended = self.ended
-        must_last = not self._is_task and not self.is_init
-        if not ended or not (ended.get("exitCode") or must_last) or not self._ended_by_itself():
+        is_long_running = not self._is_task and not self.is_init
+        if not ended or not (ended.get("exitCode") or is_long_running) or not self._ended_by_itself():
             return False
         since_end, lifetime = self.snapshot.age(ended.get("finishedAt")), restarts.lifetime(ended)
         is_down = "terminated" in part(self.status, "state")

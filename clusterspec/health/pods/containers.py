@@ -83,38 +83,38 @@ class Container(ContainerStatus):
         waiting = part(self.status, "state", "waiting")
         reason = waiting.get("reason") or ""
         if reason in _PULLING:
-            yield self._not_pulled(waiting)
+            yield self._report_pull_failure(waiting)
         elif reason not in {*STARTING, "CrashLoopBackOff"}:
-            yield self._not_created(waiting)
+            yield self._report_create_failure(waiting)
         elif reason == "CrashLoopBackOff" or self._is_between_crashes():
-            crash, *proved = self.crash()
+            crash, *related_findings = self.crash()
             if self._is_undecided():
                 yield replace(crash, young=True)
-            elif self._may_be_an_accident(crash):
+            elif self._is_isolated_crash(crash):
                 yield replace(crash, level="warning")
             else:
-                yield from (crash, *proved)
+                yield from (crash, *related_findings)
         elif self._is_running and self.is_init:
-            yield from self._hanging()
+            yield from self._report_hanging_init()
         elif self._is_running and not self.status.get("ready"):
-            yield from self._unready()
+            yield from self._report_unready()
 
     def refusals(self) -> Iterator[Finding]:
         """Report a ready container that repeatedly logs RBAC denials or a full volume."""
         log = self._log(previous=False)
-        for pattern, proved in ((rights.FORBIDDEN, log.forbidden), (FULL, log.full)):
+        for pattern, related_findings in ((rights.FORBIDDEN, log.forbidden), (FULL, log.full)):
             if len(list(filter(pattern.search, log.text.splitlines()))) > 1:
-                yield from map(log.of_workload, proved("warning"))
+                yield from map(log.of_workload, related_findings("warning"))
 
     def flapping(self) -> Iterator[Finding]:
         """Report a container that is ready now but fails its readiness probe intermittently."""
         probe = self._probe("readiness")
         if self.status.get("ready") and probe.flaps(self._started, self.snapshot):
             message = f"is ready, but has failed its readiness probe {probe.count} times since {probe.first_failure}"
-            found = self._finding(READINESS_FLAPS, message, of_event(self.ref, probe.failures[0]))
-            yield replace(found, since=probe.first_failure, aside=True)
+            finding = self._build_finding(READINESS_FLAPS, message, of_event(self.ref, probe.failures[0]))
+            yield replace(finding, since=probe.first_failure, aside=True)
 
-    def _finding(
+    def _build_finding(
         self, rule: Rule, message: str, *evidence: Evidence, remediation: str | None = None, reason: str = ""
     ) -> Finding:
         return Finding.of(
@@ -128,38 +128,46 @@ class Container(ContainerStatus):
             since=condition(self.pod, "Ready").get("lastTransitionTime") or "",
         )
 
-    def _read_its_log(self, *, previous: bool = False) -> str:
+    def _advise_reading_log(self, *, previous: bool = False) -> str:
         options = ("-c", self._name, *(["--previous"] if previous else ()))
         return f"Read its log: `{self.ref.kubectl('logs', *options)}`"
 
-    def _not_pulled(self, waiting: JsonObject) -> Finding:
+    def _report_pull_failure(self, waiting: JsonObject) -> Finding:
         events = self._events("Failed", "Failed to pull")
         state = Evidence(f"state of {self.ref}", f"{waiting['reason']}: {line(waiting.get('message'))}")
-        found = self._finding(
+        finding = self._build_finding(
             IMAGE_PULL_BACK_OFF, "cannot pull", of_event(self.ref, events[0]) if events else state
         )
         # Do not truncate the message: the reason may be in the middle.
-        said = " ".join(str((events[0] if events else waiting).get("message") or "").split())
-        return image_pulls.explained(self.snapshot, self.ref, found, str(self.spec.get("image") or ""), said)
+        error_text = " ".join(str((events[0] if events else waiting).get("message") or "").split())
+        return image_pulls.explained(
+            self.snapshot, self.ref, finding, str(self.spec.get("image") or ""), error_text
+        )
 
-    def _not_created(self, waiting: JsonObject) -> Finding:
-        reason, said, namespace = waiting["reason"], line(waiting.get("message")), self.ref.namespace
-        state = Evidence(f"state of {self.ref}", f"{reason}: {said}")
-        if restarts.KILLED_AT_START.search(said):
-            return self._out_of_memory("at its start", state)
+    def _report_create_failure(self, waiting: JsonObject) -> Finding:
+        reason, error_text, namespace = waiting["reason"], line(waiting.get("message")), self.ref.namespace
+        state = Evidence(f"state of {self.ref}", f"{reason}: {error_text}")
+        if restarts.KILLED_AT_START.search(error_text):
+            return self._report_oom_kill("at its start", state)
         invalid = reason in {INVALID_IMAGE_NAME.reason, *INVALID_IMAGE_NAME.own_reasons}
         rule = INVALID_IMAGE_NAME if invalid else CREATE_CONTAINER_ERROR
-        named = [
+        mentioned = [
             need.target
             for need in of_pod(self.snapshot, namespace, self.pod)
-            if need.need == "start" and re.search(rf'["/]{re.escape(need.target.name)}(?![\w.-])', said)
+            if need.need == "start" and re.search(rf'["/]{re.escape(need.target.name)}(?![\w.-])', error_text)
         ]
-        advice = f"See what the {named[0].kind} has: `{named[0].kubectl('describe')}`" if named else None
-        found = self._finding(rule, f"cannot be created: {said}", state, reason=reason, remediation=advice)
-        because = (*named, *messages.blamed(self.snapshot, said, namespace))
-        return replace(found, because=tuple(dict.fromkeys(because)))
+        advice = (
+            f"See what the {mentioned[0].kind} has: `{mentioned[0].kubectl('describe')}`"
+            if mentioned
+            else None
+        )
+        finding = self._build_finding(
+            rule, f"cannot be created: {error_text}", state, reason=reason, remediation=advice
+        )
+        because = (*mentioned, *messages.blamed(self.snapshot, error_text, namespace))
+        return replace(finding, because=tuple(dict.fromkeys(because)))
 
-    def _may_be_an_accident(self, crash: Finding) -> bool:
+    def _is_isolated_crash(self, crash: Finding) -> bool:
         """Whether the container is ready after one exit, and its other restarts may be spread over a long time."""
         paused = restarts.seconds_between(self.ended.get("finishedAt"), self._started) >= _BACK_OFF_SECONDS
         age = self.snapshot.age(created(self.pod))
@@ -172,88 +180,92 @@ class Container(ContainerStatus):
     def crash(self) -> Iterator[Finding]:
         """Yield why the container terminated, then findings for other objects that its log blames."""
         ended, code = self.ended, self.ended.get("exitCode")
-        how = f"exit code {'?' if code is None else code}, {counted(self._restarts, 'restart')}"
-        state = Evidence(f"last state of {self.ref}", f"{ended.get('reason') or 'ended'}, {how}")
+        exit_summary = f"exit code {'?' if code is None else code}, {counted(self._restarts, 'restart')}"
+        state = Evidence(f"last state of {self.ref}", f"{ended.get('reason') or 'ended'}, {exit_summary}")
         log = self.last_words()
         # The runtime's own message; any other is the end of the log.
         not_executed = line(ended.get("message")) if ended.get("reason") in restarts.NOT_EXECUTED else ""
         if ended.get("reason") == "OOMKilled" or restarts.KILLED_AT_START.search(not_executed):
-            yield self._out_of_memory(f"({how})", state, *log.quoted())
+            yield self._report_oom_kill(f"({exit_summary})", state, *log.quoted())
         elif killer := self.killer():
             killed = f"has been killed {self._restarts} times" if self._restarts > 1 else "was killed"
-            found = self._finding(
+            finding = self._build_finding(
                 _KILLED_BY[killer.kind],
                 f"{killed} by its {killer.kind} probe {killer.explain(log.complaint())}",
                 *(of_event(self.ref, event) for event in killer.failures[:1]),
                 state,
             )
-            yield from log.explain(found, server_fails="statuscode: 50" in killer.answer)
+            yield from log.explain(finding, server_fails="statuscode: 50" in killer.answer)
         elif suspect := self.suspected_killer():
-            message = f"keeps exiting ({how}) after {restarts.lifetime(ended):.0f} s; suspect: "
+            message = f"keeps exiting ({exit_summary}) after {restarts.lifetime(ended):.0f} s; suspect: "
             message += f"its {suspect.kind} probe {suspect.explain(log.complaint())}"
             advice = f"Check its Events for failures of that probe: `{self.ref.kubectl('describe')}`"
-            yield from log.explain(self._finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice))
-        else:
-            said = not_executed or crashes.telling_line(log.text)
-            mechanism = None if not_executed else crashes.mechanism_of(said)
-            message = f"keeps exiting ({how})" if self._restarts else f"exited with code {code}"
-            message += f" with {mechanism.reason}" if mechanism else ""
-            message += f": {said}" if said else ""
-            remediation = self._remediation(said, mechanism)
             yield from log.explain(
-                self._finding(CRASH_LOOP_BACK_OFF, message, state, remediation=remediation)
+                self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice)
+            )
+        else:
+            error_text = not_executed or crashes.telling_line(log.text)
+            mechanism = None if not_executed else crashes.mechanism_of(error_text)
+            message = f"keeps exiting ({exit_summary})" if self._restarts else f"exited with code {code}"
+            message += f" with {mechanism.reason}" if mechanism else ""
+            message += f": {error_text}" if error_text else ""
+            remediation = self._remediation(error_text, mechanism)
+            yield from log.explain(
+                self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=remediation)
             )
 
-    def _remediation(self, said: str, mechanism: Rule | None) -> str:
+    def _remediation(self, error_text: str, mechanism: Rule | None) -> str:
         code = self.ended.get("exitCode")
-        if known := next((text for pattern, text in _REMEDIATIONS if pattern.search(said)), None):
-            return known
+        if known_remediation := next(
+            (text for pattern, text in _REMEDIATIONS if pattern.search(error_text)), None
+        ):
+            return known_remediation
         if code in _COMMAND_NOT_RUN:
             return "Correct its command, or use an image that has it."
         if mechanism and mechanism.remediation:
             return mechanism.remediation
         in_reach = any(probe.could_kill(self.ended) for probe in self._killing_probes())
         may_be_killed = in_reach and not self.snapshot.events(self.ref)
-        if code == 0 and not may_be_killed and not crashes.error_lines(said):
+        if code == 0 and not may_be_killed and not crashes.error_lines(error_text):
             return "Keep its command running in the foreground, or make it a Job."
-        return self._read_its_log(previous=self._is_running)
+        return self._advise_reading_log(previous=self._is_running)
 
-    def _out_of_memory(self, how: str, *evidence: Evidence) -> Finding:
+    def _report_oom_kill(self, detail: str, *evidence: Evidence) -> Finding:
         if limit := restarts.memory_limit(self.pod, self.spec):
             # `kubectl edit` cannot change the limits of a pod, or of a Job's template.
             can_be_edited = self.workload.kind not in {"Pod", "Job"}
             how_to = f": `{self.workload.kubectl('edit')}`" if can_be_edited else "."
             remediation = f"Raise that limit, or find out why memory usage grew{how_to}"
-            return self._finding(
-                OOM_KILLED, f"ran out of memory at {limit} {how}", *evidence, remediation=remediation
+            return self._build_finding(
+                OOM_KILLED, f"ran out of memory at {limit} {detail}", *evidence, remediation=remediation
             )
         remediation = "Request the memory that it needs, and limit what else runs on its node."
-        message = f"has no memory limit, and was killed when its node ran out of memory {how}"
-        return self._finding(OOM_KILLED, message, *evidence, remediation=remediation)
+        message = f"has no memory limit, and was killed when its node ran out of memory {detail}"
+        return self._build_finding(OOM_KILLED, message, *evidence, remediation=remediation)
 
     def _is_unserved(self, ref: Ref) -> bool:
         service = Service(self.snapshot, ref)
         selects_pods = bool(service.spec.get("selector")) and self.snapshot.knows("Pod", ref.namespace)
         return self.snapshot.lacks(ref) or (selects_pods and not any(map(is_ready, service.pods().values())))
 
-    def _hanging(self) -> Iterator[Finding]:
+    def _report_hanging_init(self) -> Iterator[Finding]:
         log = self._log(previous=False)
-        said = crashes.telling_line(log.text)
+        error_text = crashes.telling_line(log.text)
         unserved = any(self._is_unserved(service) for service in log.called())
-        waits = unserved or bool(log.last_errors() or messages.NO_CONNECTION.search(said))
+        waits = unserved or bool(log.last_errors() or messages.NO_CONNECTION.search(error_text))
         # A Job may do its whole work in an init container, such as a dump before the upload.
         quiet_grace = _HOUR_SECONDS if self._is_task else _QUIET_INIT_SECONDS
-        found = self._finding(
+        finding = self._build_finding(
             INIT_CONTAINER_HANGS,
-            f"has run since {self._started} and has not finished{f': {said}' if said else ''}",
-            remediation=None if waits else self._read_its_log(),
+            f"has run since {self._started} and has not finished{f': {error_text}' if error_text else ''}",
+            remediation=None if waits else self._advise_reading_log(),
         )
         young = self._seconds_starting() < (self.grace if waits else quiet_grace)
         yield from log.explain(
-            replace(found, young=young, level="problem" if waits or not self._is_task else "warning")
+            replace(finding, young=young, level="problem" if waits or not self._is_task else "warning")
         )
 
-    def _unready(self) -> Iterator[Finding]:
+    def _report_unready(self) -> Iterator[Finding]:
         startup, readiness = self._probe("startup"), self._probe("readiness")
         probe = startup if startup.spec and self.status.get("started") is False else readiness
         if self._is_task and probe is readiness:
@@ -265,15 +277,15 @@ class Container(ContainerStatus):
             message = f"fails its {probe.kind} probe {probe.explain(log.complaint())}"
         else:
             rule, message = NOT_READY, "runs and is not ready"
-        found = self._finding(
-            rule, message, *events, remediation=None if probe.is_hopeless else self._read_its_log()
+        finding = self._build_finding(
+            rule, message, *events, remediation=None if probe.is_hopeless else self._advise_reading_log()
         )
         run = self.snapshot.age(self._started)
-        was_ready = math.isfinite(run) and self.snapshot.age(found.since) < run - 1
+        was_ready = math.isfinite(run) and self.snapshot.age(finding.since) < run - 1
         allowed = self.grace + readiness.delay_seconds + startup.allowed_seconds
-        found = replace(
-            found,
+        finding = replace(
+            finding,
             young=self._seconds_starting() < allowed and not was_ready and not probe.is_hopeless,
-            since=found.since or (last_seen(probe.failures[0]) if probe.failures else ""),
+            since=finding.since or (last_seen(probe.failures[0]) if probe.failures else ""),
         )
-        yield from log.explain(found, server_fails="statuscode: 50" in probe.answer)
+        yield from log.explain(finding, server_fails="statuscode: 50" in probe.answer)

@@ -36,35 +36,37 @@ INVALID_IMAGE_NAME = Rule(
 )
 
 
-def explained(snapshot: Snapshot, pod: Ref, found: Finding, image: str, said: str) -> Finding:
+def explained(snapshot: Snapshot, pod: Ref, finding: Finding, image: str, kubelet_message: str) -> Finding:
     """Complete a "cannot pull" finding with the image and the cause in the kubelet's message."""
-    failure, why = pull_errors.classify(said)
+    failure, explanation = pull_errors.classify(kubelet_message)
     is_new = snapshot.age(part(snapshot.get(pod), "status").get("startTime")) < IMAGE_PULL_BACK_OFF.grace
-    found = replace(
-        found,
-        message=f"{found.message} {image}: {why}" if why else f"{found.message} {image}",
+    finding = replace(
+        finding,
+        message=f"{finding.message} {image}: {explanation}" if explanation else f"{finding.message} {image}",
         remediation=failure.remediation or f"Read its Events: `{pod.kubectl('describe')}`",
         permanent=failure.permanent,
         young=failure.transient and is_new,
     )
     if failure in {pull_errors.UNREACHED, pull_errors.SERVER_ERROR}:
-        return replace(found, because=(Ref("Host", "", image.partition("/")[0].partition(":")[0]),))
-    return _with_logins(snapshot, pod, found) if failure is pull_errors.DENIED else found
+        return replace(finding, because=(Ref("Host", "", image.partition("/")[0].partition(":")[0]),))
+    return _add_pull_secrets(snapshot, pod, finding) if failure is pull_errors.DENIED else finding
 
 
-def _with_logins(snapshot: Snapshot, pod: Ref, found: Finding) -> Finding:
-    names = (login.get("name", "") for login in parts(snapshot.get(pod), "spec", "imagePullSecrets"))
-    logins = tuple(Ref("Secret", pod.namespace, name) for name in names)
+def _add_pull_secrets(snapshot: Snapshot, pod: Ref, finding: Finding) -> Finding:
+    names = (
+        pull_secret.get("name", "") for pull_secret in parts(snapshot.get(pod), "spec", "imagePullSecrets")
+    )
+    pull_secrets = tuple(Ref("Secret", pod.namespace, name) for name in names)
     # If Secrets were not read, rely on the kubelet's Event: Unable to retrieve some image pull secrets (login); …
     for event in snapshot.events(pod, "FailedToRetrieveImagePullSecret")[:1]:
         absent = str(event.get("message")).partition("(")[2].partition(")")[0].split(", ")
-        for login in logins:
-            if login.name in absent and login not in snapshot.objects:
+        for pull_secret in pull_secrets:
+            if pull_secret.name in absent and pull_secret not in snapshot.objects:
                 return replace(
-                    found,
-                    message=f"{found.message}; the kubelet cannot find its image pull {login}",
-                    evidence=(*found.evidence, of_event(pod, event)),
-                    remediation=f"Create {login}, or correct its name in imagePullSecrets.",
-                    because=logins,
+                    finding,
+                    message=f"{finding.message}; the kubelet cannot find its image pull {pull_secret}",
+                    evidence=(*finding.evidence, of_event(pod, event)),
+                    remediation=f"Create {pull_secret}, or correct its name in imagePullSecrets.",
+                    because=pull_secrets,
                 )
-    return replace(found, because=logins)
+    return replace(finding, because=pull_secrets)

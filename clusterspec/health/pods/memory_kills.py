@@ -44,23 +44,26 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
             *parts(pod, "status", "containerStatuses"),
         )
         for status in statuses:
-            ended = part(status, "lastState", "terminated")
-            if ended.get("reason") == "OOMKilled" and snapshot.age(ended.get("finishedAt")) < _WINDOW_SECONDS:
-                name, when = status["name"], ended["finishedAt"]
+            terminated = part(status, "lastState", "terminated")
+            if (
+                terminated.get("reason") == "OOMKilled"
+                and snapshot.age(terminated.get("finishedAt")) < _WINDOW_SECONDS
+            ):
+                name, finished_at = status["name"], terminated["finishedAt"]
                 yield Finding.of(
                     OOM_KILLED_WITHIN_A_DAY,
                     snapshot.derived(Pods).top(ref),
-                    f"container {name} ran out of memory at {_limit(pod, name)}, last at {when}",
+                    f"container {name} ran out of memory at {_describe_memory_limit(pod, name)}, last at {finished_at}",
                     Evidence(f"last state of {ref}", f"OOMKilled, {status.get('restartCount', 0)} restarts"),
-                    reason=ended["reason"],
+                    reason=terminated["reason"],
                     related=(ref,),
-                    since=when,
+                    since=finished_at,
                     latent=True,
                     aside=True,
                 )
 
 
-def _limit(pod: JsonObject, name: str) -> str:
+def _describe_memory_limit(pod: JsonObject, name: str) -> str:
     for container in containers(pod):
         if container.get("name") == name and (limit := part(container, "resources", "limits").get("memory")):
             return f"its limit of {limit}"

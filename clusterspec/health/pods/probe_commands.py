@@ -23,19 +23,19 @@ def note(pod: JsonObject) -> None:
     for container in containers(pod):
         for kind in ("startup", "liveness", "readiness"):
             action = table(container, f"{kind}Probe", "exec")
-            if program := _behind_shell(action.get("command")):
+            if program := _find_script_program(action.get("command")):
                 action[FIELD] = program
 
 
-def _behind_shell(command: object) -> str:
+def _find_script_program(command: object) -> str:
     """Return the first program in a shell script; "" if the command is not a shell or is too complex."""
     words = [str(word) for word in cast("list[object]", command)] if isinstance(command, list) else []
     if not words or not _SHELL.fullmatch(words[0]):
         return ""
     script = next((word for word in words[1:] if not word.startswith("-") and word != "pipefail"), "")
     try:
-        first = shlex.split(next(dropwhile(_PREAMBLE.match, script.splitlines()), ""))
+        first_command = shlex.split(next(dropwhile(_PREAMBLE.match, script.splitlines()), ""))
     except ValueError:
         return ""
-    found = _PROGRAM.fullmatch(next(dropwhile(_BEFORE_PROGRAM.fullmatch, first), ""))
-    return found[1] if found else ""
+    program_match = _PROGRAM.fullmatch(next(dropwhile(_BEFORE_PROGRAM.fullmatch, first_command), ""))
+    return program_match[1] if program_match else ""

@@ -57,7 +57,7 @@ READINESS_PROBE_FAILED = Rule(
 
 Kind = Literal["startup", "liveness", "readiness"]
 # Readiness probe failed: HTTP probe failed with statuscode: 404
-_HOPELESS = re.compile(r"statuscode: 40[0-5]|executable file not found|HTTP response to HTTPS")
+_PERMANENT_ERROR = re.compile(r"statuscode: 40[0-5]|executable file not found|HTTP response to HTTPS")
 """Probe errors that a slow start cannot explain."""
 _VAULT_STATES = {"429": "a standby", "501": "not initialized", "503": "sealed"}
 _KILL_SLACK_SECONDS = 3
@@ -129,14 +129,16 @@ class Probe:
     def asks_undeclared_port(self) -> bool:
         """Whether the container declares ports but not the probed one. Many healthy containers do this."""
         ports = parts(self.container, "ports")
-        known = {port.get(field) for port in ports for field in ("containerPort", "name")}
-        return bool(self._request and ports) and self._request.get("port") not in known
+        declared_ports = {port.get(field) for port in ports for field in ("containerPort", "name")}
+        return bool(self._request and ports) and self._request.get("port") not in declared_ports
 
     @property
     def is_hopeless(self) -> bool:
         """Whether the probe fails in a way that waiting will not fix."""
         refused_throughout = "refused" in self.answer and occurrences(self.failures[0]) > self.threshold
-        return bool(_HOPELESS.search(self.answer)) or (self.asks_undeclared_port and refused_throughout)
+        return bool(_PERMANENT_ERROR.search(self.answer)) or (
+            self.asks_undeclared_port and refused_throughout
+        )
 
     @property
     def _command(self) -> str:
@@ -148,11 +150,11 @@ class Probe:
     def describe(self) -> str:
         """Describe the probe's target, such as "port 8080/healthz; within 30 s"."""
         request = self._request
-        asked = f"port {request.get('port')}{request.get('path', '')}" if request else self._command
+        target = f"port {request.get('port')}{request.get('path', '')}" if request else self._command
         if self.asks_undeclared_port:
             declared = ", ".join(str(port.get("containerPort")) for port in parts(self.container, "ports"))
-            asked += f", but the container declares {declared}"
-        return asked if self.kind == "readiness" else f"{asked}; within {self.allowed_seconds} s"
+            target += f", but the container declares {declared}"
+        return target if self.kind == "readiness" else f"{target}; within {self.allowed_seconds} s"
 
     def explain(self, complaint: str = "") -> str:
         """Describe the probe's target and result for a message. `complaint` is an error from the container log."""
@@ -183,10 +185,10 @@ class Probe:
         code = end.get("exitCode")
         # A program may exit with any code on SIGTERM, so the run time is the only indicator.
         on_time = self.fits(end, termination_seconds)
-        often = self.count >= self.threshold
+        reached_threshold = self.count >= self.threshold
         if code in SIGNALLED:
             return on_time or bool(self.failures)
-        return often and (on_time or code == 0)
+        return reached_threshold and (on_time or code == 0)
 
     def flaps(self, started: str, snapshot: Snapshot) -> bool:
         """Whether the probe failed often and recently, and not in one streak as during startup or an outage."""

@@ -32,7 +32,7 @@ class Failure:
     transient: bool = False
 
 
-def _answer(statuses: str, *codes: str) -> str:
+def _build_response_pattern(statuses: str, *codes: str) -> str:
     """Build the pattern for a registry response. A code such as NAME_UNKNOWN also matches "name unknown"."""
     # 401 Unauthorized    status code from registry 403 (Forbidden)    StatusCode: 401    …/token: 401
     status = (
@@ -43,7 +43,7 @@ def _answer(statuses: str, *codes: str) -> str:
 
 
 DENIED = Failure(
-    _answer(
+    _build_response_pattern(
         "40[13]",
         "UNAUTHORIZED",
         "(?:pull access )?(?<!permission )DENIED",
@@ -59,15 +59,17 @@ DENIED = Failure(
     'the registry answers "{}", as it does for a private image and often for a misspelt one',
     "If the name is right, give the pod an imagePullSecret that this registry accepts.",
 )
-_REACH_IT = "Check that the registry is running, and that the node can resolve and reach it."
+_CONNECTIVITY_ADVICE = "Check that the registry is running, and that the node can resolve and reach it."
 # dial tcp: lookup registry.example.org: no such host
 UNREACHED = Failure(
     rf"{messages.NO_CONNECTION.pattern.removeprefix('(?i)')}|\bdial tcp|connection reset|\bEOF$",
     "the node cannot reach the registry ({})",
-    _REACH_IT,
+    _CONNECTIVITY_ADVICE,
     transient=True,
 )
-SERVER_ERROR = Failure(_answer(r"5\d\d"), 'the registry answers "{}"', _REACH_IT, transient=True)
+SERVER_ERROR = Failure(
+    _build_response_pattern(r"5\d\d"), 'the registry answers "{}"', _CONNECTIVITY_ADVICE, transient=True
+)
 UNKNOWN = Failure("", "{}", "")
 _FAILURES = (
     # containerd, Docker, CRI-O
@@ -78,7 +80,7 @@ _FAILURES = (
         permanent=True,
     ),
     Failure(
-        _answer("429", "TOO ?MANY ?REQUESTS", "rate limit", "QPS exceeded"),
+        _build_response_pattern("429", "TOO ?MANY ?REQUESTS", "rate limit", "QPS exceeded"),
         "pulls are rate-limited ({})",
         "Wait, or pull with a login or through a mirror.",
         transient=True,
@@ -93,7 +95,9 @@ _FAILURES = (
     Failure(r"no space left on device", "the node has {}", "Free space on the node's disk."),
     DENIED,
     Failure(
-        _answer("404", "(?:MANIFEST|NAME)_UNKNOWN", "(?<!file )NOT_FOUND", "name not known to registry"),
+        _build_response_pattern(
+            "404", "(?:MANIFEST|NAME)_UNKNOWN", "(?<!file )NOT_FOUND", "name not known to registry"
+        ),
         'the registry answers "{}"',
         "Correct the name or the tag of the image.",
         permanent=True,
@@ -117,21 +121,24 @@ _NAME = re.compile(
 def classify(message: str) -> tuple[Failure, str]:
     """Return how a pull has failed, and a short text for it; "" if the message does not tell."""
     message = _RPC_ERROR.sub("", message)
-    failure, text = _of_one_source(_MIRRORS.sub("", message))
+    failure, text = _classify_single_source(_MIRRORS.sub("", message))
     # An air-gapped cluster depends on its mirrors.
     if failure in {UNREACHED, UNKNOWN} and (mirrors := _MIRRORS.search(message)):
-        of_mirror, mirror_text = _of_one_source(mirrors[1].strip("[]"))
-        if of_mirror not in {UNREACHED, UNKNOWN}:
+        mirror_failure, mirror_text = _classify_single_source(mirrors[1].strip("[]"))
+        if mirror_failure not in {UNREACHED, UNKNOWN}:
             # A cache may lack an image that the registry has.
-            return of_mirror if of_mirror is DENIED else failure, f"{text}; as for its mirror, {mirror_text}"
+            return (
+                mirror_failure if mirror_failure is DENIED else failure,
+                f"{text}; as for its mirror, {mirror_text}",
+            )
     return failure, text
 
 
-def _of_one_source(message: str) -> tuple[Failure, str]:
+def _classify_single_source(message: str) -> tuple[Failure, str]:
     clauses = [clause for clause in re.split(r": (?!certificate)", message) if not _WRAPPING.search(clause)]
-    words = _NAME.sub("…", ": ".join(clauses))
+    error_text = _NAME.sub("…", ": ".join(clauses))
     for failure in _FAILURES:
-        if found := re.search(failure.pattern, words, re.IGNORECASE):
+        if error_match := re.search(failure.pattern, error_text, re.IGNORECASE):
             # The end of an error is nearest to its cause.
-            return failure, failure.text.format(line(clauses[-1]) if failure is UNREACHED else found[0])
+            return failure, failure.text.format(line(clauses[-1]) if failure is UNREACHED else error_match[0])
     return UNKNOWN, line("".join(clauses[-1:]))

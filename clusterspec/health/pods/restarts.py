@@ -21,7 +21,7 @@ NOT_EXECUTED = frozenset({"StartError", "ContainerCannotRun"})
 KILLED_AT_START = re.compile(r"OOM-killed")
 _STOPPED_FROM_OUTSIDE = (0, *SIGNALLED, 255)
 """A runtime gives 255 to the containers that it finds dead when it starts."""
-_TOGETHER_SECONDS = 120
+_CORRELATION_SECONDS = 120
 _STEADY_SECONDS = 120
 """A container that ran at least this long was not in a fast crash loop."""
 
@@ -49,10 +49,10 @@ def lifetime(end: JsonObject) -> float:
 
 def memory_limit(pod: JsonObject, container: JsonObject) -> str:
     """Return the limit at which a container is killed, such as "its limit of 32Mi"; "" if it has none."""
-    if own := part(container, "resources", "limits").get("memory"):
-        return f"its limit of {own}"
-    shared = part(pod, "spec", "resources", "limits").get("memory")
-    return f"its pod's limit of {shared}" if shared else ""
+    if container_limit := part(container, "resources", "limits").get("memory"):
+        return f"its limit of {container_limit}"
+    pod_limit = part(pod, "spec", "resources", "limits").get("memory")
+    return f"its pod's limit of {pod_limit}" if pod_limit else ""
 
 
 def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> bool:
@@ -64,17 +64,17 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
         return False
     age = snapshot.age(end["finishedAt"])
     node_changed = snapshot.age(condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
-    if _was_stopped(end) and abs(node_changed - age) <= _TOGETHER_SECONDS:
+    if _was_stopped(end) and abs(node_changed - age) <= _CORRELATION_SECONDS:
         return True
     stopped, survivors = set[Ref](), set[Ref]()
-    for other, status in _containers_on(snapshot, node):
+    for other, status in _list_node_containers(snapshot, node):
         other_end, running = last_end(status), part(status, "state", "running")
         if (
             _was_stopped(other_end)
-            and abs(snapshot.age(other_end.get("finishedAt")) - age) <= _TOGETHER_SECONDS
+            and abs(snapshot.age(other_end.get("finishedAt")) - age) <= _CORRELATION_SECONDS
         ):
             stopped.add(other)
-        elif running and snapshot.age(running.get("startedAt")) > age + _TOGETHER_SECONDS:
+        elif running and snapshot.age(running.get("startedAt")) > age + _CORRELATION_SECONDS:
             survivors.add(other)
     # The clients of one server also exit together, but then most pods on the node keep running.
     return len(stopped) > max(1, len(survivors))
@@ -85,14 +85,14 @@ def _was_stopped(end: JsonObject) -> bool:
     return from_outside and lifetime(end) >= _STEADY_SECONDS
 
 
-def _containers_on(snapshot: Snapshot, node: Ref) -> Iterator[tuple[Ref, JsonObject]]:
+def _list_node_containers(snapshot: Snapshot, node: Ref) -> Iterator[tuple[Ref, JsonObject]]:
     for pod in snapshot.derived(_pods_by_node).get(node, ()):
         yield from ((pod, status) for status in parts(snapshot.get(pod), "status", "containerStatuses"))
 
 
 def _pods_by_node(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
-    found = defaultdict[Ref, list[Ref]](list)
+    pods_by_node = defaultdict[Ref, list[Ref]](list)
     for ref, pod in snapshot.of("Pod").items():
         if is_alive(pod):
-            found[node_of(pod)].append(ref)
-    return found
+            pods_by_node[node_of(pod)].append(ref)
+    return pods_by_node

@@ -70,7 +70,8 @@ FAILED_CREATE_POD_SAND_BOX = Rule(
 )
 EVICTED = Rule(
     "Evicted",
-    summary="A node evicted or rejected a workload's pods, and the workload is short of pods or lost several within an hour.",
+    summary="A node evicted or rejected a workload's pods, and the workload is short of pods or lost several "
+    "within an hour.",
     remediation="Raise the limit that the pod exceeds, or free resources on the node.",
     failing="Two pods were evicted for their ephemeral storage.",
     harmless="One pod was evicted, and its replacement is ready.",
@@ -108,25 +109,33 @@ def not_started(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Fi
     if events:
         # The kubelet's summary of a time-out tells less than the error before it.
         event = min(events, key=lambda event: "timed out waiting" in event.get("message", ""))
-        return _of_event(snapshot, workload, ref, event)
+        return _build_event_finding(snapshot, workload, ref, event)
     gates = [
         condition(pod, gate["conditionType"]) or {"type": gate["conditionType"]}
         for gate in parts(pod, "spec", "readinessGates")
     ]
-    closed = [said for said in (*gates, condition(pod, "Ready")) if said and said.get("status") != "True"]
+    unmet_conditions = [
+        pod_condition
+        for pod_condition in (*gates, condition(pod, "Ready"))
+        if pod_condition and pod_condition.get("status") != "True"
+    ]
     since = status.get("startTime") or created(pod)
     if pending:
         rule, message, grace = CONTAINER_CREATING, "does not start", CONTAINER_CREATING.grace
     else:
         rule, message = NOT_READY, "is not ready"
-        message += f": {line(closed[0].get('message') or closed[0]['type'])}" if closed else ""
+        message += (
+            f": {line(unmet_conditions[0].get('message') or unmet_conditions[0]['type'])}"
+            if unmet_conditions
+            else ""
+        )
         since = condition(pod, "Ready").get("lastTransitionTime") or since
     needs = of_pod(snapshot, ref.namespace, pod) if pending else ()
     return Finding.of(
         rule,
         workload,
         f"pod {ref.name} {message}",
-        *(of_condition(ref, said) for said in closed),
+        *(of_condition(ref, pod_condition) for pod_condition in unmet_conditions),
         remediation=f"Read its Events: `{ref.kubectl('describe')}`",
         related=(ref,),
         because=(*(need.target for need in needs if need.need == "start" and need.volume), node),
@@ -142,22 +151,22 @@ def _seconds_on_node(snapshot: Snapshot, node: Ref, since: object) -> float:
     )
 
 
-def _of_event(snapshot: Snapshot, workload: Ref, ref: Ref, event: JsonObject) -> Finding:
+def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: JsonObject) -> Finding:
     pod, rule, message = snapshot.get(ref), _RULE_OF_EVENT[event["reason"]], line(event.get("message"))
     node, started, remediation = node_of(pod), part(pod, "status").get("startTime"), rule.remediation
-    hopeless = rule is FAILED_MOUNT and bool(_VOLUME_ABSENT.search(message))
+    is_permanent = rule is FAILED_MOUNT and bool(_VOLUME_ABSENT.search(message))
     if KILLED_AT_START.search(message):
         limit = next(filter(None, (memory_limit(pod, spec) for spec in containers(pod))), "")
         message = (
             f"the sandbox of pod {ref.name} is OOM-killed: it runs out of memory at {limit or 'its limit'}"
         )
         remediation = f"Raise its memory limit, and check its unit (Mi, not m): `{workload.kubectl('edit')}`"
-        hopeless, named = True, list[Ref]()
+        is_permanent, suspects = True, list[Ref]()
     elif rule is FAILED_CREATE_POD_SAND_BOX or "driver" in message.lower():
-        named = _absent_agents(snapshot, node, storage="driver" in message.lower())
+        suspects = _find_unready_node_plugins(snapshot, node, storage="driver" in message.lower())
     else:
         volumes = (need for need in of_pod(snapshot, ref.namespace, pod) if need.volume)
-        named = [
+        suspects = [
             need.target for need in volumes if f'"{need.volume}"' in message or need.target.name in message
         ]
     return Finding.of(
@@ -168,13 +177,13 @@ def _of_event(snapshot: Snapshot, workload: Ref, ref: Ref, event: JsonObject) ->
         reason=event["reason"],
         remediation=remediation,
         related=(ref, node) if node.name else (ref,),
-        because=dict.fromkeys((*messages.blamed(snapshot, message, ref.namespace), *named)),
-        young=_seconds_on_node(snapshot, node, started) < rule.grace and not hopeless,
+        because=dict.fromkeys((*messages.blamed(snapshot, message, ref.namespace), *suspects)),
+        young=_seconds_on_node(snapshot, node, started) < rule.grace and not is_permanent,
         since=started or created(pod),
     )
 
 
-def _absent_agents(snapshot: Snapshot, node: Ref, *, storage: bool) -> list[Ref]:
+def _find_unready_node_plugins(snapshot: Snapshot, node: Ref, *, storage: bool) -> list[Ref]:
     """Return the DaemonSets that install a CNI plugin or a CSI driver on a node, and are not ready there."""
     folder, pods = "/plugins" if storage else "/cni", snapshot.derived(Pods)
     return [
@@ -194,50 +203,57 @@ def evicted(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     An evicted pod remains until garbage collection, so its presence alone is not a problem.
     """
     pods = snapshot.derived(Pods)
-    ended = sorted(
+    evictions = sorted(
         (_last_change(snapshot.get(ref)), ref)
         for ref in pods.of.get(workload, ())
-        if _was_ended(snapshot.get(ref))
+        if _is_terminated_by_node(snapshot.get(ref))
     )
-    lately = [
+    recent_evictions = [
         (time, ref)
-        for time, ref in ended
+        for time, ref in evictions
         if workload.kind == "Pod" or snapshot.age(time) < _EVICTIONS_SECONDS
     ]
-    if not lately:
+    if not recent_evictions:
         return
-    missed = sum(is_ready(pod) for _, pod in pods.alive(workload)) < desired(workload, snapshot.get(workload))
-    if missed or len(lately) > 1:
-        since, ref = lately[-1]
+    is_short_of_pods = sum(is_ready(pod) for _, pod in pods.alive(workload)) < desired(
+        workload, snapshot.get(workload)
+    )
+    if is_short_of_pods or len(recent_evictions) > 1:
+        since, ref = recent_evictions[-1]
         status, node = part(snapshot.get(ref), "status"), node_of(snapshot.get(ref))
-        said = line(status.get("message"))
+        status_message = line(status.get("message"))
         forbidden = _FORBIDDEN_BY_NODE.match(status["reason"])
-        count = (
-            f"{len(lately)} of its pods were terminated by their node"
-            if len(lately) > 1
+        headline = (
+            f"{len(recent_evictions)} of its pods were terminated by their node"
+            if len(recent_evictions) > 1
             else f"pod {ref.name} was terminated by its node"
         )
         yield Finding.of(
             EVICTED,
             workload,
-            f"{count}: {said}",
-            Evidence(f"status of {ref}", said),
+            f"{headline}: {status_message}",
+            Evidence(f"status of {ref}", status_message),
             reason=status["reason"],
             remediation="Remove this setting from the pod, unless the node is meant to allow it."
             if forbidden
             else None,
             related=(ref, node),
-            because=(node,) if "node" in said.lower() else (),
+            because=(node,) if "node" in status_message.lower() else (),
             since=since,
         )
 
 
-def _was_ended(pod: JsonObject) -> bool:
-    status, lasts = part(pod, "status"), part(pod, "spec").get("restartPolicy", "Always") == "Always"
+def _is_terminated_by_node(pod: JsonObject) -> bool:
+    status, is_long_running = (
+        part(pod, "status"),
+        part(pod, "spec").get("restartPolicy", "Always") == "Always",
+    )
     reason = status.get("reason", "")
     by_node = _ENDED_BY_NODE.match(reason) or _FORBIDDEN_BY_NODE.match(reason)
-    return status.get("phase") == "Failed" and bool(by_node) and lasts
+    return status.get("phase") == "Failed" and bool(by_node) and is_long_running
 
 
 def _last_change(pod: JsonObject) -> str:
-    return max((said.get("lastTransitionTime") or "" for said in conditions(pod)), default="") or created(pod)
+    return max(
+        (pod_condition.get("lastTransitionTime") or "" for pod_condition in conditions(pod)), default=""
+    ) or created(pod)

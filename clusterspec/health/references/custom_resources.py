@@ -54,12 +54,12 @@ _OUTPUT_FIELD = re.compile(
     r"(?i)privateKeySecretRef|write|publish|output|destination|toRef$|claimRef|^target"
 )
 _CLUSTER_SCOPED = frozenset({"IngressClass", "GatewayClass", "StorageClass", "Node", "Namespace"})
-_RECORDS_OF_THE_PAST = frozenset({"CertificateRequest", "Order", "Challenge"})
+_HISTORICAL_KINDS = frozenset({"CertificateRequest", "Order", "Challenge"})
 
 
 def of_custom(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
     """Yield the references of an object whose kind has no dedicated extractor."""
-    if ref.kind in _RECORDS_OF_THE_PAST or "deletionTimestamp" in item["metadata"]:
+    if ref.kind in _HISTORICAL_KINDS or "deletionTimestamp" in item["metadata"]:
         return
     spec = table(item, "spec")
     yield from of_present_pods(snapshot, ref)
@@ -81,7 +81,7 @@ def of_custom(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Refere
     if chart := table(item, "status").get("helmChart"):
         namespace, _, name = str(chart).partition("/")
         yield Reference(Ref("HelmChart", namespace, name), "its chart", "perhaps", role="source")
-    yield from _in_field(snapshot, ref, "spec", spec)
+    yield from _find_references_in_field(snapshot, ref, "spec", spec)
 
 
 def _reads_its_store(spec: JsonObject) -> bool:
@@ -90,32 +90,32 @@ def _reads_its_store(spec: JsonObject) -> bool:
     return not entries or not all(table(entry, "sourceRef") for entry in entries)
 
 
-def _in_field(snapshot: Snapshot, ref: Ref, field: str, value: object) -> Iterator[Reference]:
+def _find_references_in_field(snapshot: Snapshot, ref: Ref, field: str, value: object) -> Iterator[Reference]:
     """Yield the references in the value of a field, at any depth."""
     if isinstance(value, list):
         for element in cast("list[Any]", value):
-            yield from _in_field(snapshot, ref, field, element)
+            yield from _find_references_in_field(snapshot, ref, field, element)
     elif isinstance(value, dict):
         mapping = cast("JsonObject", value)
-        if target := _target(snapshot, ref, field, mapping):
+        if target := _resolve_target(snapshot, ref, field, mapping):
             key, port = mapping.get("key") or mapping.get("valuesKey") or "", mapping.get("port")
             yield Reference(
                 target,
                 where="its certificate" if field == "certificateRefs" else f"its {field}",
                 role=_ROLES_BY_FIELD.get(field, ""),
-                need=_need(snapshot, ref, field, mapping, target),
+                need=_classify_need(snapshot, ref, field, mapping, target),
                 key=str(key) if target.kind in {"Secret", "ConfigMap"} else "",
                 port=port if isinstance(port, int | str) else 0,
             )
         for inner_field, inner in mapping.items():
             # A template's references are those of the objects that are made from it.
             if inner_field != "template" and not inner_field.endswith(("Template", "Spec")):
-                yield from _in_field(snapshot, ref, inner_field, inner)
+                yield from _find_references_in_field(snapshot, ref, inner_field, inner)
     else:
         yield from called_in(snapshot, ref.namespace, value, f"its {field}")
 
 
-def _need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target: Ref) -> Need:
+def _classify_need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target: Ref) -> Need:
     if mapping.get("optional") or mapping.get("weight") == 0 or _OUTPUT_FIELD.search(field):
         return "perhaps"
     is_ready = condition(snapshot.get(ref), "Ready").get("status") == "True"
@@ -125,7 +125,7 @@ def _need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target:
     return "now" if field in _NEEDED_BY_EACH_REQUEST else "start"
 
 
-def _target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject) -> Ref | None:
+def _resolve_target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject) -> Ref | None:
     """Return the object that a mapping names, if it is a reference."""
     if field == "ca" and mapping.get("secretName"):
         mapping, field = {"name": mapping["secretName"]}, "secretRef"
@@ -135,7 +135,7 @@ def _target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject) -> Re
     # A Traefik name such as auth@file is not a Kubernetes object.
     if not isinstance(name, str) or not name or "@" in name:
         return None
-    implied = ref.kind if field == "dependsOn" else _kind_of_field(field)
+    implied = ref.kind if field == "dependsOn" else _infer_kind(field)
     if not (implied or (mapping.get("kind") and field.endswith(("Ref", "Refs", "From")))):
         return None
     group = mapping.get("group") or mapping.get("apiGroup")
@@ -149,5 +149,5 @@ def _target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject) -> Re
     return next((other for other in snapshot.of(kind) if other.name == name), Ref(kind, "", name))
 
 
-def _kind_of_field(field: str) -> str:
+def _infer_kind(field: str) -> str:
     return next((kind for pattern, kind in _KINDS_BY_FIELD if pattern.fullmatch(field)), "")

@@ -26,7 +26,7 @@ NAMES_A_SECRET = re.compile(r"nginx\.ingress\.kubernetes\.io/(auth|auth-tls|prox
 _MIDDLEWARES_ANNOTATION = "traefik.ingress.kubernetes.io/router.middlewares"
 # shop-login@kubernetescrd
 _MIDDLEWARE = re.compile(r"([\w.-]+)@kubernetescrd")
-_WITH_PODS = frozenset({*WORKLOADS, "Pod", "Job", "CronJob"})
+_KINDS_WITH_PODS = frozenset({*WORKLOADS, "Pod", "Job", "CronJob"})
 
 
 class References:
@@ -44,7 +44,7 @@ class References:
         self.to = defaultdict[Ref, list[tuple[Ref, Reference]]](list)
         self.makers = defaultdict[Ref, list[Ref]](list)
         for ref, item in snapshot.objects.items():
-            if references := tuple(dict.fromkeys(_references(snapshot, ref, item))):
+            if references := tuple(dict.fromkeys(_list_references(snapshot, ref, item))):
                 self.of[ref] = references
             for reference in references:
                 self.to[reference.target].append((ref, reference))
@@ -62,51 +62,53 @@ def _secret_written_by(ref: Ref, item: JsonObject) -> str:
     return ""
 
 
-def _references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+def _list_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
     spec = table(item, "spec")
-    if ref.kind in _WITH_PODS:
+    if ref.kind in _KINDS_WITH_PODS:
         yield from of_workload(snapshot, ref, item)
     elif ref.kind == "Ingress":
-        yield from _of_ingress(ref, item, has_secrets=serves_its_secrets(snapshot, item))
-        yield from _of_annotations(snapshot, ref, part(item, "metadata", "annotations"))
+        yield from _list_ingress_references(ref, item, has_secrets=serves_its_secrets(snapshot, item))
+        yield from _list_annotation_references(snapshot, ref, part(item, "metadata", "annotations"))
     elif ref.kind in WEBHOOKS:
         for webhook in parts(item, "webhooks"):
-            yield from _of_server(part(webhook, "clientConfig", "service"), f"the webhook {webhook['name']}")
+            yield from _list_server_references(
+                part(webhook, "clientConfig", "service"), f"the webhook {webhook['name']}"
+            )
     elif ref.kind == "APIService":
-        yield from _of_server(part(spec, "service"), "its server")
+        yield from _list_server_references(part(spec, "service"), "its server")
     elif ref.kind in {"RoleBinding", "ClusterRoleBinding"}:
         role = part(item, "roleRef")
         yield Reference(
             Ref(role["kind"], ref.namespace if role["kind"] == "Role" else "", role["name"]), "its role"
         )
     elif ref.kind == "PersistentVolumeClaim":
-        yield from _of_claim(spec)
+        yield from _list_pvc_references(spec)
     elif ref.kind == "Service":
-        yield from _of_service(snapshot, spec)
+        yield from _list_service_references(snapshot, spec)
     elif ref.kind not in {"PersistentVolume", "Node", "CustomResourceDefinition"}:
         yield from of_custom(snapshot, ref, item)
 
 
-def _of_service(snapshot: Snapshot, spec: JsonObject) -> Iterator[Reference]:
+def _list_service_references(snapshot: Snapshot, spec: JsonObject) -> Iterator[Reference]:
     if target := service_named(snapshot, spec.get("externalName") or "", ""):
         yield Reference(target, "its externalName")
 
 
-def _of_claim(spec: JsonObject) -> Iterator[Reference]:
+def _list_pvc_references(spec: JsonObject) -> Iterator[Reference]:
     if spec.get("volumeName"):
         yield Reference(Ref("PersistentVolume", "", spec["volumeName"]), "its volume")
     elif spec.get("storageClassName"):
         yield Reference(Ref("StorageClass", "", spec["storageClassName"]), "its class")
 
 
-def _of_server(service: JsonObject, where: str) -> Iterator[Reference]:
+def _list_server_references(service: JsonObject, where: str) -> Iterator[Reference]:
     if service:
         yield Reference(
             Ref("Service", service["namespace"], service["name"]), where, port=service.get("port", 443)
         )
 
 
-def _of_ingress(ingress: Ref, item: JsonObject, *, has_secrets: bool) -> Iterator[Reference]:
+def _list_ingress_references(ingress: Ref, item: JsonObject, *, has_secrets: bool) -> Iterator[Reference]:
     for entry in (*routes.ingress_paths(item), routes.IngressPath("", backend=routes.default_backend(item))):
         if backend := entry.backend:
             where = f"the backend of {entry.host or '*'}{entry.path}"
@@ -120,7 +122,9 @@ def _of_ingress(ingress: Ref, item: JsonObject, *, has_secrets: bool) -> Iterato
                 yield Reference(secret, "its certificate", host=host, role="certificate")
 
 
-def _of_annotations(snapshot: Snapshot, ingress: Ref, annotations: JsonObject) -> Iterator[Reference]:
+def _list_annotation_references(
+    snapshot: Snapshot, ingress: Ref, annotations: JsonObject
+) -> Iterator[Reference]:
     for key, value in annotations.items():
         where = f"its annotation {key.rpartition('/')[2]}"
         # A snapshot of an earlier release has no names here.
@@ -132,16 +136,16 @@ def _of_annotations(snapshot: Snapshot, ingress: Ref, annotations: JsonObject) -
                 yield Reference(target, where, port=port)
     if snapshot.knows("Middleware"):
         for name in _MIDDLEWARE.findall(annotations.get(_MIDDLEWARES_ANNOTATION, "")):
-            yield Reference(_middleware(snapshot, ingress, name), "its annotation router.middlewares")
+            yield Reference(_resolve_middleware(snapshot, ingress, name), "its annotation router.middlewares")
 
 
-def _middleware(snapshot: Snapshot, ingress: Ref, name: str) -> Ref:
+def _resolve_middleware(snapshot: Snapshot, ingress: Ref, name: str) -> Ref:
     """Return the Middleware that Traefik knows as NAMESPACE-NAME, or the absent one that was most likely meant."""
-    known = {
+    by_qualified_name = {
         f"{middleware.namespace}-{middleware.name}": middleware for middleware in snapshot.of("Middleware")
     }
-    if name in known:
-        return known[name]
-    beside_it = Ref("Middleware", ingress.namespace, name.removeprefix(f"{ingress.namespace}-"))
+    if name in by_qualified_name:
+        return by_qualified_name[name]
+    local_middleware = Ref("Middleware", ingress.namespace, name.removeprefix(f"{ingress.namespace}-"))
     # If that Middleware exists, the annotation is missing the namespace prefix.
-    return Ref("Middleware", "", name) if beside_it in snapshot.objects else beside_it
+    return Ref("Middleware", "", name) if local_middleware in snapshot.objects else local_middleware

@@ -49,19 +49,20 @@ _KINDS = {kind.lower(): kind for kind in ("Secret", "ConfigMap", "ServiceAccount
 
 def blamed(snapshot: Snapshot, message: str, namespace: str) -> tuple[Ref, ...]:
     """Return the objects that a message reports as missing, awaited, exceeded or unreachable."""
-    found = [
-        Ref(_KINDS[kind.lower()], space or namespace, name) for kind, space, name in _ABSENT.findall(message)
+    causes = [
+        Ref(_KINDS[kind.lower()], named_namespace or namespace, name)
+        for kind, named_namespace, name in _ABSENT.findall(message)
     ]
-    found += (Ref(*awaited) for awaited in _AWAITED.findall(message))
-    found += (Ref("ResourceQuota", namespace, name) for name in _QUOTA.findall(message))
-    found += webhooks(snapshot, message)
+    causes += (Ref(*awaited) for awaited in _AWAITED.findall(message))
+    causes += (Ref("ResourceQuota", namespace, name) for name in _QUOTA.findall(message))
+    causes += webhooks(snapshot, message)
     if "unable to handle the request" in message or "unable to fetch metrics" in message:
-        found += (
+        causes += (
             ref
             for ref in snapshot.of("APIService")
             if (group := ref.name.partition(".")[2]) and group in message
         )
-    return tuple(dict.fromkeys((*found, *unreached(snapshot, message, namespace))))
+    return tuple(dict.fromkeys((*causes, *unreached(snapshot, message, namespace))))
 
 
 def webhooks(snapshot: Snapshot, message: str) -> list[Ref]:
@@ -80,11 +81,11 @@ def unreached(snapshot: Snapshot, text: str, namespace: str, *, anywhere: bool =
 
     anywhere: match a Service name in any position, not only where a hostname is expected.
     """
-    neighbours = {service.name for service in snapshot.of("Service", namespace)}
-    for said in filter(NO_CONNECTION.search, reversed(text.splitlines())):
+    service_names = {service.name for service in snapshot.of("Service", namespace)}
+    for error_line in filter(NO_CONNECTION.search, reversed(text.splitlines())):
         # A resolver that answers "no such host" works.
-        failure = _LOOKUP.sub(r"lookup \1: no such host", said)
-        hosts = [host for host, _ in addresses(failure, neighbours, anywhere=anywhere)]
+        failure = _LOOKUP.sub(r"lookup \1: no such host", error_line)
+        hosts = [host for host, _ in addresses(failure, service_names, anywhere=anywhere)]
         hosts += _ADDRESS.findall(failure)
         hosts += _UNRESOLVED.findall(failure) if NO_NAME.search(failure) else ()
         yield from filter(None, (service_named(snapshot, host, namespace) for host in hosts))
@@ -114,11 +115,13 @@ def controllers(snapshot: Snapshot, group: str, resource: str, verb: str) -> lis
         for binding in snapshot.of("ClusterRoleBinding").values()
         if part(binding, "roleRef").get("name") in roles
         for subject in parts(binding, "subjects")
-        for workload in snapshot.derived(_by_account).get((subject.get("namespace", ""), subject["name"]), ())
+        for workload in snapshot.derived(_index_by_service_account).get(
+            (subject.get("namespace", ""), subject["name"]), ()
+        )
     ]
 
 
-def _by_account(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]]:
+def _index_by_service_account(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]]:
     workloads = defaultdict[tuple[str, str], list[Ref]](list)
     for kind in ("Deployment", "StatefulSet", "DaemonSet"):
         for ref, item in snapshot.of(kind).items():

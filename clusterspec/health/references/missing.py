@@ -41,7 +41,7 @@ __all__ = ["Uses", "analyze", "covers", "lacks_port"]
 Uses = Sequence[tuple[Ref, Reference]]
 """The objects that refer to a target, each with its reference."""
 _USERS_SHOWN = 5
-_MOST_NAMES_COMPARED = 2000
+_MAX_NAMES_COMPARED = 2000
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
@@ -49,15 +49,15 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     for target, uses in snapshot.derived(References).to.items():
         item = snapshot.get(target)
         if snapshot.lacks(target):
-            if unmet := [use for use in uses if not _finds_volume_without_class(snapshot, *use)]:
-                yield _absent_object(snapshot, target, unmet)
+            if unmet := [use for use in uses if not _can_bind_static_volume(snapshot, *use)]:
+                yield _report_missing_object(snapshot, target, unmet)
         elif target.kind in {"Secret", "ConfigMap"} and "data" in item:
-            yield from _absent_keys(snapshot, target, item, uses)
+            yield from _check_keys(snapshot, target, item, uses)
         elif target.kind == "Service" and item:
-            yield from _absent_ports(target, item, uses)
+            yield from _check_ports(target, item, uses)
 
 
-def _finds_volume_without_class(snapshot: Snapshot, user: Ref, reference: Reference) -> bool:
+def _can_bind_static_volume(snapshot: Snapshot, user: Ref, reference: Reference) -> bool:
     """Whether a PVC can bind to a static volume by class name, which needs no StorageClass object."""
     classes_of_free_volumes = (
         part(volume, "spec").get("storageClassName")
@@ -67,85 +67,90 @@ def _finds_volume_without_class(snapshot: Snapshot, user: Ref, reference: Refere
     return user.kind == "PersistentVolumeClaim" and reference.target.name in classes_of_free_volumes
 
 
-def _required(uses: Uses) -> Uses:
+def _filter_required(uses: Uses) -> Uses:
     return [(user, reference) for user, reference in uses if reference.need != "perhaps"]
 
 
-def _absent_object(snapshot: Snapshot, target: Ref, uses: Uses) -> Finding:
+def _report_missing_object(snapshot: Snapshot, target: Ref, uses: Uses) -> Finding:
     names = [ref.name for ref in snapshot.of(target.kind, target.namespace)]
     if target.kind.endswith("Class"):
         similar = names
-    elif len(names) < _MOST_NAMES_COMPARED:
+    elif len(names) < _MAX_NAMES_COMPARED:
         similar = difflib.get_close_matches(target.name, names, n=2, cutoff=0.75)
     else:
         similar = []
     elsewhere = [ref.namespace for ref in snapshot.of(target.kind) if ref.name == target.name]
-    message = f"it does not exist, but {_who_needs(uses)}"
+    message = f"it does not exist, but {_describe_users(uses)}"
     if similar:
         message += f"; there is {listed(similar)}"
     if elsewhere:
         message += f"; there is one of this name in {listed(elsewhere)}"
-    return _unmet(snapshot, NOT_FOUND, target, message, uses)
+    return _build_finding(snapshot, NOT_FOUND, target, message, uses)
 
 
-def _absent_keys(snapshot: Snapshot, target: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
+def _check_keys(snapshot: Snapshot, target: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
     keys = part(item, "data")
     if unmet := [
         (user, reference) for user, reference in uses if reference.key and reference.key not in keys
     ]:
-        unmet = _required(unmet) or unmet
-        wanted = listed(sorted({reference.key for _, reference in unmet}))
+        unmet = _filter_required(unmet) or unmet
+        missing_keys = listed(sorted({reference.key for _, reference in unmet}))
         present = f"it has only {listed(sorted(keys))}" if keys else "it is empty"
-        message = f"it has no key {wanted}, but {_who_needs(unmet)}; {present}"
-        yield _unmet(snapshot, KEY_NOT_FOUND, target, message, unmet)
+        message = f"it has no key {missing_keys}, but {_describe_users(unmet)}; {present}"
+        yield _build_finding(snapshot, KEY_NOT_FOUND, target, message, unmet)
 
 
-def _who_needs(uses: Uses) -> str:
-    uses = _required(uses) or uses
+def _describe_users(uses: Uses) -> str:
+    uses = _filter_required(uses) or uses
     user, reference = uses[0]
     others = len({other for other, _ in uses}) - 1
     also = f" (as {'does' if others == 1 else 'do'} {counted(others, 'other object')})" if others else ""
     return f"{user} needs it for {reference.where}{also}"
 
 
-def _unmet(snapshot: Snapshot, rule: Rule, target: Ref, message: str, uses: Uses) -> Finding:
+def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, uses: Uses) -> Finding:
     """Build the finding for a broken reference. It is only a suspect if all references are optional."""
-    required = _required(uses)
-    named = required or uses
-    users = tuple(dict.fromkeys(user for user, _ in named))
-    makers = (*snapshot.derived(References).makers.get(target, ()), *filter(None, [owner(snapshot, target)]))
-    if makers:
-        remediation = f"Find out why it is not written: `{makers[0].kubectl('describe')}`"
+    required = _filter_required(uses)
+    reported_uses = required or uses
+    users = tuple(dict.fromkeys(user for user, _ in reported_uses))
+    producers = (
+        *snapshot.derived(References).makers.get(target, ()),
+        *filter(None, [owner(snapshot, target)]),
+    )
+    if producers:
+        remediation = f"Find out why it is not written: `{producers[0].kubectl('describe')}`"
     else:
         remediation = f"{rule.remediation.removesuffix('.')} in {users[0]}."
     # The message has the first use.
-    further = named[1:_USERS_SHOWN]
+    other_uses = reported_uses[1:_USERS_SHOWN]
     return Finding.of(
         rule,
         target,
         message,
-        *(Evidence(str(user), f"refers to it in {reference.where}") for user, reference in further),
+        *(Evidence(str(user), f"refers to it in {reference.where}") for user, reference in other_uses),
         remediation=remediation,
         check=rule.check if required else "other",
         related=users,
-        because=makers,
+        because=producers,
         needed_by=dict.fromkeys(user for user, _ in uses),
-        latent=not any(reference.need == "now" or not _runs(snapshot, user) for user, reference in required),
+        latent=not any(
+            reference.need == "now" or not _is_running(snapshot, user) for user, reference in required
+        ),
         suspect=not required,
         # A PVC that refers to a missing object has never been bound.
         since=created(snapshot.get(users[0])) if users[0].kind == "PersistentVolumeClaim" else "",
         # A controller may still write the key.
-        permanent=rule is KEY_NOT_FOUND and not makers,
+        permanent=rule is KEY_NOT_FOUND and not producers,
     )
 
 
-def _runs(snapshot: Snapshot, ref: Ref) -> bool:
+def _is_running(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
     ready = sum(is_ready(pod) for _, pod in snapshot.derived(Pods).alive(ref))
     return ready >= desired(ref, item) or condition(item, "Ready").get("status") == "True"
 
 
-def _offered_ports(service: JsonObject) -> list[str]:
+def _list_port_numbers_and_names(service: JsonObject) -> list[str]:
     ports = parts(service, "spec", "ports")
     return [str(value) for port in ports for value in (port["port"], port.get("name")) if value]
 
@@ -163,11 +168,11 @@ def lacks_port(service: JsonObject, reference: Reference) -> bool:
     """Whether a reference names a port that its Service does not have."""
     # Clients of a headless Service connect directly to its pods, on any port.
     direct = part(service, "spec").get("clusterIP") == "None" and reference.need == "perhaps"
-    offered = _offered_ports(service)
+    offered = _list_port_numbers_and_names(service)
     return bool(reference.port and offered) and str(reference.port) not in offered and not direct
 
 
-def _absent_ports(service: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
+def _check_ports(service: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
     for user, reference in uses:
         if lacks_port(item, reference):
             optional = reference.need == "perhaps"

@@ -13,7 +13,7 @@ from clusterspec.jsonobjects import JsonObject, part, table, tables
 from clusterspec.kube.conditions import condition
 from clusterspec.probes.recovery.templates import Reading, readings
 
-_NAMED_IN_THE_SPEC = {
+_KIND_BY_SPEC_FIELD = {
     "serviceAccountName": "ServiceAccount",
     "priorityClassName": "PriorityClass",
     "runtimeClassName": "RuntimeClass",
@@ -60,15 +60,15 @@ def of_pod(snapshot: Snapshot, namespace: str, pod: JsonObject) -> Iterator[Refe
     """Yield the references of a pod or a template."""
     spec = table(pod, "spec")
     for reading in readings(spec, whole_volumes=True):
-        yield from _of_reading(snapshot, namespace, reading)
+        yield from _list_config_references(snapshot, namespace, reading)
     for container in containers(pod):
-        yield from _services_called(snapshot, namespace, container)
+        yield from _list_service_references(snapshot, namespace, container)
     yield from _claims(namespace, spec)
     for secret in tables(spec.get("imagePullSecrets")):
         if secret.get("name"):
-            login = Ref("Secret", namespace, secret["name"])
-            yield Reference(login, "its imagePullSecrets", "start", role="pull-secret")
-    for field, kind in _NAMED_IN_THE_SPEC.items():
+            pull_secret = Ref("Secret", namespace, secret["name"])
+            yield Reference(pull_secret, "its imagePullSecrets", "start", role="pull-secret")
+    for field, kind in _KIND_BY_SPEC_FIELD.items():
         if (name := spec.get(field)) and name != "default":
             yield Reference(
                 Ref(kind, namespace if kind == "ServiceAccount" else "", name), f"its {field}", "start"
@@ -82,7 +82,7 @@ def _claims(namespace: str, spec: JsonObject) -> Iterator[Reference]:
             yield Reference(target, f"the volume {name}", "start", volume=name)
 
 
-def _of_reading(snapshot: Snapshot, namespace: str, reading: Reading) -> Iterator[Reference]:
+def _list_config_references(snapshot: Snapshot, namespace: str, reading: Reading) -> Iterator[Reference]:
     """Yield a Secret or ConfigMap that a pod reads, and the Services that such a ConfigMap names."""
     # Kubernetes creates this ConfigMap itself for the ServiceAccount token volume.
     if reading.name == "kube-root-ca.crt":
@@ -102,7 +102,9 @@ def _of_reading(snapshot: Snapshot, namespace: str, reading: Reading) -> Iterato
                 yield from called_in(snapshot, namespace, value, f"the key {key} of {source}")
 
 
-def _services_called(snapshot: Snapshot, namespace: str, container: JsonObject) -> Iterator[Reference]:
+def _list_service_references(
+    snapshot: Snapshot, namespace: str, container: JsonObject
+) -> Iterator[Reference]:
     name = container.get("name")
     for variable in tables(container.get("env")):
         where = f"the variable {variable.get('name')} of container {name}"

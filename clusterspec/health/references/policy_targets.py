@@ -31,25 +31,31 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the objects whose ``targetRef`` or ``targetRefs`` name something absent."""
     for ref, item in snapshot.objects.items():
         spec = table(item, "spec")
-        written = tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
-        targets = [target for named in written if (target := _target(snapshot, ref, named))]
+        target_refs = tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
+        targets = [
+            target for target_ref in target_refs if (target := _resolve_target(snapshot, ref, target_ref))
+        ]
         absent = [target for target in targets if snapshot.lacks(target)]
         if "deletionTimestamp" in item["metadata"]:
             continue
         if absent:
-            yield _without_target(snapshot, ref, absent, has_other=len(targets) > len(absent))
-        elif missed := next(_absent_sections(snapshot, ref, written), ""):
-            yield _finding(snapshot, ref, missed, "Correct the sectionName in its targetRef.")
-        elif not written and (
-            missed := _nothing_selected(snapshot, ref, tables(spec.get("targetSelectors")))
+            yield _report_missing_target(snapshot, ref, absent, has_other=len(targets) > len(absent))
+        elif mismatch := next(_describe_missing_sections(snapshot, ref, target_refs), ""):
+            yield _build_finding(snapshot, ref, mismatch, "Correct the sectionName in its targetRef.")
+        elif not target_refs and (
+            mismatch := _describe_unmatched_selectors(snapshot, ref, tables(spec.get("targetSelectors")))
         ):
-            yield _finding(snapshot, ref, missed, "Correct the selector, or label the intended targets.")
+            yield _build_finding(
+                snapshot, ref, mismatch, "Correct the selector, or label the intended targets."
+            )
 
 
-def _absent_sections(snapshot: Snapshot, policy: Ref, written: list[JsonObject]) -> Iterator[str]:
+def _describe_missing_sections(
+    snapshot: Snapshot, policy: Ref, target_refs: list[JsonObject]
+) -> Iterator[str]:
     """Describe each sectionName that matches no Gateway listener, route rule or Service port."""
-    for named in written:
-        target, section = _target(snapshot, policy, named), named.get("sectionName")
+    for target_ref in target_refs:
+        target, section = _resolve_target(snapshot, policy, target_ref), target_ref.get("sectionName")
         if target and target in snapshot.objects and section and (field := _SECTIONS.get(target.kind)):
             names = [
                 str(entry.get("name")) for entry in tables(table(snapshot.get(target), "spec").get(field))
@@ -58,7 +64,7 @@ def _absent_sections(snapshot: Snapshot, policy: Ref, written: list[JsonObject])
                 yield f"it has no effect on {target}, which has no section {section}"
 
 
-def _nothing_selected(snapshot: Snapshot, policy: Ref, selectors: list[JsonObject]) -> str:
+def _describe_unmatched_selectors(snapshot: Snapshot, policy: Ref, selectors: list[JsonObject]) -> str:
     kinds = list(dict.fromkeys(str(selector.get("kind")) for selector in selectors))
     is_known = bool(kinds) and all(snapshot.knows(kind, policy.namespace) for kind in kinds)
     selected = (
@@ -71,34 +77,36 @@ def _nothing_selected(snapshot: Snapshot, policy: Ref, selectors: list[JsonObjec
     return f"its targetSelectors match no {listed(kinds)}" if is_known and not any(selected) else ""
 
 
-def _finding(snapshot: Snapshot, policy: Ref, message: str, remediation: str) -> Finding:
+def _build_finding(snapshot: Snapshot, policy: Ref, message: str, remediation: str) -> Finding:
     young = snapshot.age(created(snapshot.get(policy))) < TARGET_NOT_FOUND.grace
     return Finding.of(TARGET_NOT_FOUND, policy, message, remediation=remediation, young=young, aside=True)
 
 
-def _target(snapshot: Snapshot, policy: Ref, named: JsonObject) -> Ref | None:
+def _resolve_target(snapshot: Snapshot, policy: Ref, target_ref: JsonObject) -> Ref | None:
     """Resolve a targetRef to an object.
 
     A kind without an API group is skipped, because it may not be a Kubernetes kind (as in Kuma).
     """
-    kind, name = named.get("kind"), named.get("name")
-    has_group = "group" in named or "apiVersion" in named or kind in ("Service", "Gateway")
+    kind, name = target_ref.get("kind"), target_ref.get("name")
+    has_group = "group" in target_ref or "apiVersion" in target_ref or kind in ("Service", "Gateway")
     if not (isinstance(kind, str) and isinstance(name, str) and name and has_group):
         return None
-    group = "" if named.get("group") == "core" else named.get("group")
-    kind = kind_of(kind, f"{group}/" if group else str(named.get("apiVersion") or ""))
-    of_the_cluster = any(not other.namespace for other in snapshot.of(kind))
-    namespace = str(named.get("namespace") or policy.namespace)
-    return Ref(kind, "" if of_the_cluster else namespace, name) if of_the_cluster or namespace else None
+    group = "" if target_ref.get("group") == "core" else target_ref.get("group")
+    kind = kind_of(kind, f"{group}/" if group else str(target_ref.get("apiVersion") or ""))
+    is_cluster_scoped = any(not other.namespace for other in snapshot.of(kind))
+    namespace = str(target_ref.get("namespace") or policy.namespace)
+    return Ref(kind, "" if is_cluster_scoped else namespace, name) if is_cluster_scoped or namespace else None
 
 
-def _without_target(snapshot: Snapshot, ref: Ref, absent: list[Ref], *, has_other: bool) -> Finding:
+def _report_missing_target(snapshot: Snapshot, ref: Ref, absent: list[Ref], *, has_other: bool) -> Finding:
     first = absent[0]
     names = [other.name for other in snapshot.of(first.kind, first.namespace)]
-    alike = difflib.get_close_matches(first.name, names, 1)
-    hint = f"; there is {first.kind} {alike[0]}" if alike else ""
+    similar_names = difflib.get_close_matches(first.name, names, 1)
+    hint = f"; there is {first.kind} {similar_names[0]}" if similar_names else ""
     # Only warn if a policy still applies to another target, or the object is not a policy (such as an autoscaler).
-    protects_nothing = ref.kind.partition(".")[0].endswith("Policy") and (bool(alike) or not has_other)
+    protects_nothing = ref.kind.partition(".")[0].endswith("Policy") and (
+        bool(similar_names) or not has_other
+    )
     return Finding.of(
         TARGET_NOT_FOUND,
         ref,

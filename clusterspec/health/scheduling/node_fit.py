@@ -56,18 +56,20 @@ def homes(snapshot: Snapshot, volume: Ref) -> list[Ref]:
 
 def selected(snapshot: Snapshot, spec: JsonObject) -> list[Ref]:
     """Return the nodes that match the nodeSelector and the node affinity of a pod, whatever their taints."""
-    wishes = {field: part(spec, field) for field in ("nodeSelector", "affinity")}
+    constraints = {field: part(spec, field) for field in ("nodeSelector", "affinity")}
     return [
         ref
         for ref, node in snapshot.of("Node").items()
-        if not any(objections(wishes, {"metadata": node["metadata"]}))
+        if not any(objections(constraints, {"metadata": node["metadata"]}))
     ]
 
 
 def eligible(snapshot: Snapshot, namespace: str, spec: JsonObject) -> list[Ref]:
     """Return the selected nodes from which all volumes of a pod can be used."""
-    places = [set(homes(snapshot, volume_of(snapshot, claim))) for claim in claims_of(namespace, spec)]
-    return [node for node in selected(snapshot, spec) if all(node in nodes for nodes in places)]
+    nodes_per_volume = [
+        set(homes(snapshot, volume_of(snapshot, claim))) for claim in claims_of(namespace, spec)
+    ]
+    return [node for node in selected(snapshot, spec) if all(node in nodes for nodes in nodes_per_volume)]
 
 
 def would_take(node: JsonObject, spec: JsonObject) -> bool:
@@ -77,17 +79,17 @@ def would_take(node: JsonObject, spec: JsonObject) -> bool:
 
 def tolerates_all(node: JsonObject, spec: JsonObject) -> bool:
     """Whether a pod tolerates all of a node's taints, including state taints."""
-    return not _untolerated(node, spec)
+    return not _list_untolerated_taints(node, spec)
 
 
 def deliberate_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
     """Return the administrator-set taints that keep a pod off a node."""
-    return [taint for taint in _untolerated(node, spec) if not tells_state(taint["key"])]
+    return [taint for taint in _list_untolerated_taints(node, spec) if not tells_state(taint["key"])]
 
 
 def state_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
     """Return the state taints, such as not-ready, that keep a pod off a node."""
-    return [taint for taint in _untolerated(node, spec) if tells_state(taint["key"])]
+    return [taint for taint in _list_untolerated_taints(node, spec) if tells_state(taint["key"])]
 
 
 def tells_state(key: str) -> bool:
@@ -106,7 +108,7 @@ def closed_since(node: JsonObject, spec: JsonObject) -> str | None:
     return min(filter(None, times), default="") if times else None
 
 
-def _untolerated(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
+def _list_untolerated_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
     return [taint for taint in parts(node, "spec", "taints") if not _is_tolerated(taint, spec)]
 
 

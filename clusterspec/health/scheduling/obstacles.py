@@ -46,7 +46,9 @@ class Obstacle:
 
 
 # pod has unbound immediate PersistentVolumeClaims
-CLAIM = Obstacle(r"persistentvolumeclaim|persistent volumes to bind|volumebinding", "Find out why its PVC is not bound.")
+CLAIM = Obstacle(
+    r"persistentvolumeclaim|persistent volumes to bind|volumebinding", "Find out why its PVC is not bound."
+)
 # 3 Insufficient memory
 ROOM = Obstacle(r"insufficient|too many pods", "Lower its requests, or add node capacity.")
 # 2 node(s) didn't match pod anti-affinity rules
@@ -56,7 +58,9 @@ _SPREAD = Obstacle(
 # 1 node(s) didn't have free ports for the requested pod ports
 _PORT = Obstacle(r"free ports", "Free its host port, or use the Recreate strategy.")
 # 1 node(s) didn't match pod affinity rules
-_NEIGHBOUR = Obstacle(r"pod affinity", "Start the pod that its podAffinity asks for, or correct that rule.")
+_POD_AFFINITY = Obstacle(
+    r"pod affinity", "Start the pod that its podAffinity asks for, or correct that rule."
+)
 # 2 node(s) had volume node affinity conflict
 VOLUME = Obstacle(r"volume node affinity|volume's node affinity", VOLUME_NODE_CONFLICT.remediation)
 # 3 node(s) didn't match Pod's node affinity/selector
@@ -64,16 +68,16 @@ _SELECTOR = Obstacle(r"affinity|selector", "Correct its nodeSelector or affinity
 # 1 node(s) had untolerated taint {dedicated: gpu}; since Kubernetes 1.34 only: untolerated taint(s)
 _TAINT = Obstacle(r"taint", "If the pod is meant for these nodes, let it tolerate their taint.")
 # 1 node(s) were unschedulable
-_CLOSED = Obstacle(r"unschedulable", "")
+_UNSCHEDULABLE = Obstacle(r"unschedulable", "")
 _UNKNOWN = Obstacle("", "")
 _NO_WORKER = Obstacle("", "Add a worker node, or find out why none takes pods: `kubectl get nodes`")
 _UNSEEN_LABELS = Obstacle(
     "",
     "Compare its nodeSelector and affinity with the labels of the nodes: `kubectl get nodes --show-labels`",
 )
-_OF_OTHER_PODS = (ROOM, _SPREAD, _PORT, _NEIGHBOUR)
-_OF_THE_NODE = (_SELECTOR, _TAINT, _CLOSED)
-_MOST_TELLING_FIRST = (CLAIM, *_OF_OTHER_PODS, _UNKNOWN, VOLUME, *_OF_THE_NODE)
+_POD_OBSTACLES = (ROOM, _SPREAD, _PORT, _POD_AFFINITY)
+_NODE_OBSTACLES = (_SELECTOR, _TAINT, _UNSCHEDULABLE)
+_OBSTACLES_BY_PRIORITY = (CLAIM, *_POD_OBSTACLES, _UNKNOWN, VOLUME, *_NODE_OBSTACLES)
 """Most informative first: the scheduler reports each node's first failed filter, so later is closer."""
 _NAMED_TAINT = re.compile(r"taint \{([^:}]+): ?([^}]*)\}")
 _COUNTED_NODES = re.compile(r"\d+/(\d+) nodes")
@@ -93,82 +97,86 @@ class Verdict:
 
 def verdict(snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, since: str) -> Verdict:
     """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending."""
-    reasons, nodes = _reasons(message), _Nodes(snapshot, namespace, spec)
-    said = reasons[0][0]
+    reasons, nodes = _parse_reasons(message), _Nodes(snapshot, namespace, spec)
+    obstacle = reasons[0][0]
     counted = _COUNTED_NODES.search(message)
     # A dump may omit the node that the scheduler found full.
-    lacks_nodes = said in _OF_OTHER_PODS and counted and int(counted[1]) > len(snapshot.of("Node"))
-    if said is CLAIM or not snapshot.of("Node"):
-        return _by_words(spec, reasons)
+    lacks_nodes = obstacle in _POD_OBSTACLES and counted and int(counted[1]) > len(snapshot.of("Node"))
+    if obstacle is CLAIM or not snapshot.of("Node"):
+        return _explain_from_message(spec, reasons)
     closed = nodes.closed_to_blame(since)
     if nodes.fitting or lacks_nodes:
-        told = [text for kind, text in reasons if kind not in _OF_THE_NODE]
+        descriptions = [text for kind, text in reasons if kind not in _NODE_OBSTACLES]
         if nodes.fitting and not any(node_fit.has_room(snapshot.get(node), spec) for node in nodes.fitting):
-            told = told if said is ROOM else [nodes.too_small(nodes.fitting), *told]
+            descriptions = (
+                descriptions if obstacle is ROOM else [nodes.too_small(nodes.fitting), *descriptions]
+            )
             taints = nodes.only_taints()
-            said, told = _TAINT if taints else ROOM, [*taints, *told]
-        elif said in _OF_THE_NODE:
+            obstacle, descriptions = _TAINT if taints else ROOM, [*taints, *descriptions]
+        elif obstacle in _NODE_OBSTACLES:
             # The Node objects contradict the message: it is outdated, or the scheduler has custom rules.
-            said, told = _UNKNOWN, [text for _, text in reasons]
-        facts = [", ".join(told)]
-        facts += _selector(spec) if any(kind is _SELECTOR for kind, _ in reasons) else ()
+            obstacle, descriptions = _UNKNOWN, [text for _, text in reasons]
+        facts = [", ".join(descriptions)]
+        facts += _describe_selector(spec) if any(kind is _SELECTOR for kind, _ in reasons) else ()
     else:
-        said, facts = nodes.ruled_out()
-        facts += (text for kind, text in reasons if kind in _OF_OTHER_PODS)
+        obstacle, facts = nodes.ruled_out()
+        facts += (text for kind, text in reasons if kind in _POD_OBSTACLES)
     states = nodes.states(closed or [node for node in nodes.closed if node not in nodes.reserved])
     ordered = (*states, *facts) if closed else (*facts, *states)
-    return Verdict(said, [*filter(None, dict.fromkeys(ordered))], closed)
+    return Verdict(obstacle, [*filter(None, dict.fromkeys(ordered))], closed)
 
 
-def _by_words(spec: JsonObject, reasons: Sequence[tuple[Obstacle, str]]) -> Verdict:
+def _explain_from_message(spec: JsonObject, reasons: Sequence[tuple[Obstacle, str]]) -> Verdict:
     """Explain the failure from the scheduler's message alone.
 
     A reported taint may then belong to the control plane, or to a node that the pod does not select.
     """
     obstacle, kinds = reasons[0][0], {kind for kind, _ in reasons}
-    told = [text for kind, text in reasons if kind is not _CLOSED or obstacle is _CLOSED]
-    if obstacle in {_SELECTOR, _TAINT} and _TAINT in kinds and _wishes(spec):
+    descriptions = [
+        text for kind, text in reasons if kind is not _UNSCHEDULABLE or obstacle is _UNSCHEDULABLE
+    ]
+    if obstacle in {_SELECTOR, _TAINT} and _TAINT in kinds and _describe_constraints(spec):
         obstacle = _UNSEEN_LABELS
     elif obstacle is _TAINT and not _NAMED_TAINT.search(reasons[0][1]):
         obstacle = _UNKNOWN
-    selector = _selector(spec) if _SELECTOR in kinds else ()
-    return Verdict(obstacle, [*filter(None, [", ".join(told)]), *selector])
+    selector = _describe_selector(spec) if _SELECTOR in kinds else ()
+    return Verdict(obstacle, [*filter(None, [", ".join(descriptions)]), *selector])
 
 
-def _reasons(message: str) -> list[tuple[Obstacle, str]]:
+def _parse_reasons(message: str) -> list[tuple[Obstacle, str]]:
     """Return the parts of the scheduler's message, most informative first.
 
     0/4 nodes are available: 1 node(s) were unschedulable, 3 Insufficient memory. preemption: 0/4 nodes are …
     """
     message = re.split(r" (?:no new claims to deallocate|preemption:)", message)[0]
     texts = re.split(r", (?=\d+ )", message.split("nodes are available: ")[-1].rstrip("., "))
-    found = [(_obstacle(text), text) for text in texts]
-    return sorted(found, key=lambda reason: _MOST_TELLING_FIRST.index(reason[0]))
+    reasons = [(_classify_reason(text), text) for text in texts]
+    return sorted(reasons, key=lambda reason: _OBSTACLES_BY_PRIORITY.index(reason[0]))
 
 
-def _obstacle(text: str) -> Obstacle:
+def _classify_reason(text: str) -> Obstacle:
     if taint := _NAMED_TAINT.search(text):
-        return _CLOSED if node_fit.tells_state(taint[1]) or roles.reserves(*taint.groups()) else _TAINT
-    known = (obstacle for obstacle in _MOST_TELLING_FIRST if obstacle.pattern)
+        return _UNSCHEDULABLE if node_fit.tells_state(taint[1]) or roles.reserves(*taint.groups()) else _TAINT
+    known = (obstacle for obstacle in _OBSTACLES_BY_PRIORITY if obstacle.pattern)
     return next((kind for kind in known if re.search(kind.pattern, text, re.IGNORECASE)), _UNKNOWN)
 
 
-def _selector(spec: JsonObject) -> list[str]:
+def _describe_selector(spec: JsonObject) -> list[str]:
     pairs = ", ".join(f"{key}={value}" for key, value in part(spec, "nodeSelector").items())
     return [f"its nodeSelector is {pairs}"] if pairs else []
 
 
-def _wishes(spec: JsonObject) -> list[str]:
+def _describe_constraints(spec: JsonObject) -> list[str]:
     """Describe a pod's nodeSelector and required node affinity."""
     terms = (
-        " and ".join(map(_expression, (*parts(term, "matchExpressions"), *parts(term, "matchFields"))))
+        " and ".join(map(_format_expression, (*parts(term, "matchExpressions"), *parts(term, "matchFields"))))
         for term in parts(spec, *_REQUIRED, "nodeSelectorTerms")
     )
     affinity = ", or ".join(filter(None, terms))
-    return [*_selector(spec), *([f"its node affinity is {affinity}"] if affinity else ())]
+    return [*_describe_selector(spec), *([f"its node affinity is {affinity}"] if affinity else ())]
 
 
-def _expression(expression: JsonObject) -> str:
+def _format_expression(expression: JsonObject) -> str:
     values = ", ".join(map(str, expression.get("values") or ()))
     return f"{expression.get('key')} {expression.get('operator')}{f' ({values})' if values else ''}"
 
@@ -177,7 +185,11 @@ def _without_exclusions(spec: JsonObject) -> JsonObject:
     """Return a pod's node constraints without the NotIn and DoesNotExist terms."""
     terms = [
         {
-            field: [one for one in parts(term, field) if one.get("operator") not in {"NotIn", "DoesNotExist"}]
+            field: [
+                expression
+                for expression in parts(term, field)
+                if expression.get("operator") not in {"NotIn", "DoesNotExist"}
+            ]
             for field in ("matchExpressions", "matchFields")
         }
         for term in parts(spec, *_REQUIRED, "nodeSelectorTerms")
@@ -189,7 +201,7 @@ def _without_exclusions(spec: JsonObject) -> JsonObject:
     }
 
 
-def _names(nodes: Sequence[Ref]) -> str:
+def _format_names(nodes: Sequence[Ref]) -> str:
     return listed([node.name for node in nodes])
 
 
@@ -227,19 +239,21 @@ class _Nodes:
         """Return the unschedulable nodes that displaced the pod, or that are its only option."""
         age = self._snapshot.age
         has_another = any(node_fit.has_room(self._snapshot.get(ref), self._spec) for ref in self.fitting)
-        asked = set(node_fit.selected(self._snapshot, _without_exclusions(self._spec)))
+        requested_nodes = set(node_fit.selected(self._snapshot, _without_exclusions(self._spec)))
         # Nodes that cannot access the pod's volume are not an alternative.
-        far = set(self.selected).difference(self.eligible)
-        others = self.usable - far
+        without_volume = set(self.selected).difference(self.eligible)
+        alternatives = self.usable - without_volume
         only_reserved = self.reserved.issuperset(self.eligible)
 
         def is_needed(ref: Ref, time: str) -> bool:
             is_cordon = self._state(ref) == "cordoned"
             if ref in self.reserved:
                 # A control-plane node is often cordoned permanently, so problems of other nodes take priority.
-                return only_reserved and not has_another and not (is_cordon and others)
+                return only_reserved and not has_another and not (is_cordon and alternatives)
             # A cordon of unknown age may be as old as the cluster, unless the pod asks for just such a node.
-            return not has_another and (bool(time) or not is_cordon or others.isdisjoint(asked))
+            return not has_another and (
+                bool(time) or not is_cordon or alternatives.isdisjoint(requested_nodes)
+            )
 
         return [
             ref
@@ -250,7 +264,7 @@ class _Nodes:
     def ruled_out(self) -> tuple[Obstacle, list[str]]:
         """Return the obstacle that excludes the closest candidates when no node fits."""
         if not self.selected:
-            return _SELECTOR, [*_wishes(self._spec), self._unmatched()]
+            return _SELECTOR, [*_describe_constraints(self._spec), self._unmatched()]
         if not self.eligible:
             return VOLUME, ["its volumes are on none of the nodes that it selects"]
         if taints := self.only_taints():
@@ -272,32 +286,36 @@ class _Nodes:
         workers = [ref for ref in self.eligible if ref not in self.reserved]
         facts = [*self._untolerated(workers), *self.states(workers)]
         if not workers:
-            facts.append(f"the control plane ({_names(self.eligible)}) does not accept it")
+            facts.append(f"the control plane ({_format_names(self.eligible)}) does not accept it")
         if set(self.selected).intersection(self.usable):
             return _UNKNOWN, ["its volumes are on no schedulable node", *facts]
         if self.usable:
-            return _SELECTOR, [*_wishes(self._spec), f"that rules out {_names(sorted(self.usable))}", *facts]
+            return _SELECTOR, [
+                *_describe_constraints(self._spec),
+                f"that rules out {_format_names(sorted(self.usable))}",
+                *facts,
+            ]
         return _UNKNOWN if workers else _NO_WORKER, facts
 
     def _unmatched(self) -> str:
         present = {pair for node in self._snapshot.of("Node").values() for pair in labels(node).items()}
-        wanted = part(self._spec, "nodeSelector").items()
-        absent = [f"{key}={value}" for key, value in wanted if (key, value) not in present]
+        selector_labels = part(self._spec, "nodeSelector").items()
+        absent = [f"{key}={value}" for key, value in selector_labels if (key, value) not in present]
         return f"no node has the label {listed(absent)}" if absent else "no node matches that"
 
     def _untolerated(self, nodes: Sequence[Ref]) -> Iterator[str]:
-        having = defaultdict[str, list[Ref]](list)
+        nodes_by_taint = defaultdict[str, list[Ref]](list)
         for ref in nodes:
             for taint in self._taints[ref]:
                 pair = "=".join(filter(None, (taint["key"], taint.get("value"))))
-                having[f"{pair}:{taint['effect']}"].append(ref)
-        for taint, refs in having.items():
-            yield f"{_names(refs)} {'have' if len(refs) > 1 else 'has'} the untolerated taint {taint}"
+                nodes_by_taint[f"{pair}:{taint['effect']}"].append(ref)
+        for taint, refs in nodes_by_taint.items():
+            yield f"{_format_names(refs)} {'have' if len(refs) > 1 else 'has'} the untolerated taint {taint}"
 
     def too_small(self, nodes: Sequence[Ref]) -> str:
         """Describe the resources that these nodes could not provide even if they were empty."""
         lacking = {name for ref in nodes for name in node_fit.lacking(self._snapshot.get(ref), self._spec)}
-        return f"it requests more {listed(sorted(lacking))} than there is on {_names(nodes)}"
+        return f"it requests more {listed(sorted(lacking))} than there is on {_format_names(nodes)}"
 
     def states(self, nodes: Sequence[Ref]) -> list[str]:
         """Describe the state of each unschedulable node among `nodes`."""
@@ -306,7 +324,8 @@ class _Nodes:
             by_state[self._state(ref)].append(ref)
         by_state.pop("", None)
         return [
-            f"{_names(refs)} {'are' if len(refs) > 1 else 'is'} {state}" for state, refs in by_state.items()
+            f"{_format_names(refs)} {'are' if len(refs) > 1 else 'is'} {state}"
+            for state, refs in by_state.items()
         ]
 
     def _state(self, ref: Ref) -> str:
@@ -316,5 +335,5 @@ class _Nodes:
         if condition(node, "Ready").get("status") != "True":
             return "not Ready"
         keys = [taint["key"] for taint in node_fit.state_taints(node, self._spec)]
-        others = [key for key in keys if not key.endswith("/unschedulable")]
-        return f"blocked by the taint {others[0]}" if others else "cordoned"
+        alternatives = [key for key in keys if not key.endswith("/unschedulable")]
+        return f"blocked by the taint {alternatives[0]}" if alternatives else "cordoned"

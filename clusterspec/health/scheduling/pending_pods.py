@@ -52,7 +52,8 @@ SCHEDULING_GATED = Rule(
 SCHEDULER_DOWN = Rule(
     "SchedulerDown",
     summary="The default scheduler is not processing new pods.",
-    remediation="Check that kube-scheduler is running and has a leader: `kubectl get lease kube-scheduler -n kube-system -o yaml`",
+    remediation="Check that kube-scheduler is running and has a leader: `kubectl get lease kube-scheduler -n "
+    "kube-system -o yaml`",
     failing="The pods of two Deployments have had no condition PodScheduled for ten minutes.",
     harmless="The only such pod is five seconds old.",
     check="workloads",
@@ -68,27 +69,29 @@ _DEFAULT_SCHEDULER = "default-scheduler"
 
 def unscheduled(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) -> Iterator[Finding]:
     """Yield why a pod has no node."""
-    said = condition(pod, "PodScheduled")
-    if not said:
-        yield from _not_looked_at(snapshot, workload, ref, pod)
-    elif said.get("reason") == "SchedulingGated":
-        since = said.get("lastTransitionTime") or created(pod)
+    scheduled_condition = condition(pod, "PodScheduled")
+    if not scheduled_condition:
+        yield from _report_unprocessed_pod(snapshot, workload, ref, pod)
+    elif scheduled_condition.get("reason") == "SchedulingGated":
+        since = scheduled_condition.get("lastTransitionTime") or created(pod)
         may_be_queued = part(pod, "spec").get("restartPolicy", "Always") != "Always"
         gates = listed([gate["name"] for gate in parts(pod, "spec", "schedulingGates")])
         yield Finding.of(
             SCHEDULING_GATED,
             workload,
             f"pod {ref.name} is held back by the scheduling gate {gates}".strip(),
-            of_condition(ref, said),
+            of_condition(ref, scheduled_condition),
             related=(ref,),
             young=may_be_queued or snapshot.age(since) < SCHEDULING_GATED.grace,
             since=since,
         )
     else:
-        yield _rejected(snapshot, workload, ref, said)
+        yield _report_unschedulable_pod(snapshot, workload, ref, scheduled_condition)
 
 
-def _not_looked_at(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) -> Iterator[Finding]:
+def _report_unprocessed_pod(
+    snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject
+) -> Iterator[Finding]:
     spec, since = part(pod, "spec"), created(pod)
     young = snapshot.age(since) < NOT_SCHEDULED.grace
     scheduler = spec.get("schedulerName") or _DEFAULT_SCHEDULER
@@ -150,20 +153,24 @@ def _seconds_since_last_decision(snapshot: Snapshot) -> float:
     return snapshot.age(max(decided, default=""))
 
 
-def _rejected(snapshot: Snapshot, workload: Ref, ref: Ref, said: JsonObject) -> Finding:
-    spec, since = part(snapshot.get(ref), "spec"), said.get("lastTransitionTime") or ""
+def _report_unschedulable_pod(
+    snapshot: Snapshot, workload: Ref, ref: Ref, scheduled_condition: JsonObject
+) -> Finding:
+    spec, since = part(snapshot.get(ref), "spec"), scheduled_condition.get("lastTransitionTime") or ""
     eligible = node_fit.eligible(snapshot, ref.namespace, spec)
-    verdict = obstacles.verdict(snapshot, ref.namespace, spec, line(said.get("message")), since)
+    verdict = obstacles.verdict(
+        snapshot, ref.namespace, spec, line(scheduled_condition.get("message")), since
+    )
     obstacle, closed = verdict.obstacle, verdict.closed
     claims = node_fit.claims_of(ref.namespace, spec)
-    local = [claim for claim in claims if _node_affinity(snapshot, claim)]
-    apart = bool(node_fit.selected(snapshot, spec)) and not eligible
-    conflict = apart or (obstacle is obstacles.VOLUME and not closed)
+    local_pvcs = [claim for claim in claims if _node_affinity(snapshot, claim)]
+    is_volume_elsewhere = bool(node_fit.selected(snapshot, spec)) and not eligible
+    conflict = is_volume_elsewhere or (obstacle is obstacles.VOLUME and not closed)
 
     facts = [*(verdict.facts or ["the scheduler gives no reason"])]
-    facts += (_where_volume_is(snapshot, claim) for claim in local)
+    facts += (_describe_volume_location(snapshot, claim) for claim in local_pvcs)
     if obstacle is obstacles.ROOM:
-        facts += _requests(spec, verdict.facts)
+        facts += _describe_requests(spec, verdict.facts)
     if conflict:
         remediation = obstacles.VOLUME.remediation
     elif closed:
@@ -179,23 +186,23 @@ def _rejected(snapshot: Snapshot, workload: Ref, ref: Ref, said: JsonObject) -> 
         and obstacle is obstacles.ROOM
         and any(node_fit.would_take(snapshot.get(node), spec) for node in eligible)
     )
-    may_pass = (
+    may_be_transient = (
         obstacle is obstacles.CLAIM or queues or any("deletionTimestamp" in metadata for metadata in siblings)
     )
     return Finding.of(
         VOLUME_NODE_CONFLICT if conflict else UNSCHEDULABLE,
         workload,
         f"no node can run pod {ref.name}: {'; '.join(facts)}",
-        of_condition(ref, said),
+        of_condition(ref, scheduled_condition),
         remediation=remediation,
-        related=(ref, *local, *(node_fit.volume_of(snapshot, claim) for claim in local)),
+        related=(ref, *local_pvcs, *(node_fit.volume_of(snapshot, claim) for claim in local_pvcs)),
         because=claims if obstacle is obstacles.CLAIM else closed,
-        young=may_pass and snapshot.age(since) < UNSCHEDULABLE.grace,
+        young=may_be_transient and snapshot.age(since) < UNSCHEDULABLE.grace,
         since=since,
     )
 
 
-def _requests(spec: JsonObject, facts: Sequence[str]) -> Iterator[str]:
+def _describe_requests(spec: JsonObject, facts: Sequence[str]) -> Iterator[str]:
     words = " ".join(facts).replace(",", " ").split()
     for container in parts(spec, "containers"):
         for resource, amount in part(container, "resources", "requests").items():
@@ -207,7 +214,7 @@ def _node_affinity(snapshot: Snapshot, claim: Ref) -> JsonObject:
     return part(snapshot.get(node_fit.volume_of(snapshot, claim)), "spec", "nodeAffinity", "required")
 
 
-def _where_volume_is(snapshot: Snapshot, claim: Ref) -> str:
+def _describe_volume_location(snapshot: Snapshot, claim: Ref) -> str:
     volume = node_fit.volume_of(snapshot, claim)
     if nodes := homes(snapshot, volume):
         return f"{volume} of {claim} is on {listed([node.name for node in nodes])}"

@@ -103,31 +103,33 @@ def unschedulable(snapshot: Snapshot) -> Iterator[Finding]:
     for workload, template in snapshot.derived(pod_templates).items():
         if not _can_be_simulated(snapshot, workload, template):
             continue
-        own = _running(snapshot, workload)
-        admitted = _admitted(snapshot, template, own)
+        running_pods = _list_running_pods(snapshot, workload)
+        admitted = _apply_admission(snapshot, template, running_pods)
         pods = [
             Pod.of(workload.namespace, admitted, template.claims(number))
             for number in range(template.replicas)
         ]
-        cluster.begin(own)
+        cluster.begin(running_pods)
         reasons = next((refused for pod in pods if (refused := cluster.place(pod))), dict[str, str]())
-        homes = (pod["spec"]["nodeName"] for pod in own)
-        if home := next((node for node in homes if reasons.get(node, "").startswith(scheduler.TAINT)), ""):
-            stranded[home, reasons[home]].append(workload)
+        current_nodes = (pod["spec"]["nodeName"] for pod in running_pods)
+        if current_node := next(
+            (node for node in current_nodes if reasons.get(node, "").startswith(scheduler.TAINT)), ""
+        ):
+            stranded[current_node, reasons[current_node]].append(workload)
         elif reasons:
             message = "no node would accept its next pod"
-            yield _refused(snapshot, NEXT_POD_UNSCHEDULABLE, workload, message, reasons)
+            yield _report_no_node(snapshot, NEXT_POD_UNSCHEDULABLE, workload, message, reasons)
         elif _surges_first(template) and (reasons := cluster.place(pods[0])):
             message = "its next update starts a pod before it stops one, and no node accepts it"
-            yield _refused(snapshot, NEXT_ROLLOUT_BLOCKED, workload, message, reasons)
+            yield _report_no_node(snapshot, NEXT_ROLLOUT_BLOCKED, workload, message, reasons)
     for (node, taint), workloads in stranded.items():
-        yield _stranded(snapshot, Ref("Node", "", node), taint, workloads)
+        yield _report_stranded_workloads(snapshot, Ref("Node", "", node), taint, workloads)
 
 
 def _can_be_simulated(snapshot: Snapshot, workload: Ref, template: Template) -> bool:
     """Whether the snapshot has all scheduler inputs and no pod is Pending (which is reported elsewhere)."""
     pods = [pod for _, pod in snapshot.derived(Pods).alive(workload)]
-    homes = (Ref("Node", "", pod["spec"]["nodeName"]) for pod in pods if occupies_node(pod))
+    current_nodes = (Ref("Node", "", pod["spec"]["nodeName"]) for pod in pods if occupies_node(pod))
     runtime_class = template.spec.get("runtimeClassName")
     companions = parts(
         template.spec, "affinity", "podAffinity", "requiredDuringSchedulingIgnoredDuringExecution"
@@ -136,19 +138,21 @@ def _can_be_simulated(snapshot: Snapshot, workload: Ref, template: Template) -> 
     return (
         template.replicas > 0
         and all(snapshot.knows("Pod", namespace) for namespace in namespaces)
-        and all(home in snapshot.objects for home in homes)
+        and all(current_node in snapshot.objects for current_node in current_nodes)
         and (not runtime_class or Ref("RuntimeClass", "", runtime_class) in snapshot.objects)
         and all(part(pod, "status").get("phase") != "Pending" for pod in pods)
     )
 
 
-def _running(snapshot: Snapshot, workload: Ref) -> list[JsonObject]:
+def _list_running_pods(snapshot: Snapshot, workload: Ref) -> list[JsonObject]:
     return [pod for _, pod in snapshot.derived(Pods).alive(workload) if occupies_node(pod)]
 
 
-def _admitted(snapshot: Snapshot, template: Template, own: Sequence[JsonObject]) -> JsonObject:
+def _apply_admission(
+    snapshot: Snapshot, template: Template, running_pods: Sequence[JsonObject]
+) -> JsonObject:
     runtime_class = snapshot.get(Ref("RuntimeClass", "", template.spec.get("runtimeClassName") or ""))
-    return scheduler.admitted(template.pod, runtime_class, own[:1])
+    return scheduler.admitted(template.pod, runtime_class, running_pods[:1])
 
 
 def _surges_first(template: Template) -> bool:
@@ -156,29 +160,35 @@ def _surges_first(template: Template) -> bool:
     update = part(template.item, "spec", "strategy", "rollingUpdate")
     if not update or str(update.get("maxSurge")).rstrip("%") == "0":
         return False
-    most = str(update.get("maxUnavailable", "25%"))
-    return (int(most[:-1]) * template.replicas // 100 if most.endswith("%") else int(most)) == 0
+    max_unavailable = str(update.get("maxUnavailable", "25%"))
+    return (
+        int(max_unavailable[:-1]) * template.replicas // 100
+        if max_unavailable.endswith("%")
+        else int(max_unavailable)
+    ) == 0
 
 
-def _by_reason(reasons: Mapping[str, str]) -> str:
+def _format_reasons(reasons: Mapping[str, str]) -> str:
     nodes = defaultdict[str, list[str]](list)
     for node, reason in sorted(reasons.items()):
         nodes[reason].append(node)
     return "; ".join(f"{listed(names)}: {reason}" for reason, names in nodes.items())
 
 
-def _refused(
+def _report_no_node(
     snapshot: Snapshot, rule: Rule, workload: Ref, message: str, reasons: Mapping[str, str]
 ) -> Finding:
     # The cluster autoscaler or Karpenter may add a node that accepts it.
-    grows = _AUTOSCALER_STATUS in snapshot.objects or bool(snapshot.of("NodePool"))
-    level = "warning" if grows else "problem"
+    has_autoscaler = _AUTOSCALER_STATUS in snapshot.objects or bool(snapshot.of("NodePool"))
+    level = "warning" if has_autoscaler else "problem"
     return Finding.of(
-        rule, workload, f"{message} ({_by_reason(reasons)})", level=level, latent=True, aside=True
+        rule, workload, f"{message} ({_format_reasons(reasons)})", level=level, latent=True, aside=True
     )
 
 
-def _stranded(snapshot: Snapshot, node: Ref, taint: str, workloads: Sequence[Ref]) -> Finding:
+def _report_stranded_workloads(
+    snapshot: Snapshot, node: Ref, taint: str, workloads: Sequence[Ref]
+) -> Finding:
     if taint == scheduler.CORDONED:
         remediation = roles.advice_on_cordon(snapshot, node)
     elif node_fit.tells_state(taint.removeprefix(scheduler.TAINT)):
@@ -200,11 +210,11 @@ def infeasible_resizes(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the workloads with a pod that its node can never resize as asked."""
     for ref, pod in snapshot.of("Pod").items():
         if occupies_node(pod) and (refusal := scheduler.infeasible_resize(pod)):
-            why = f": {line(refusal['message'])}" if refusal.get("message") else ""
+            detail = f": {line(refusal['message'])}" if refusal.get("message") else ""
             yield Finding.of(
                 RESIZE_INFEASIBLE,
                 snapshot.derived(Pods).top(ref),
-                f"the node {pod['spec']['nodeName']} cannot resize {ref}{why}",
+                f"the node {pod['spec']['nodeName']} cannot resize {ref}{detail}",
                 related=(ref,),
                 since=str(refusal.get("lastTransitionTime") or ""),
                 latent=True,
@@ -217,36 +227,44 @@ def lost_with_one_node(snapshot: Snapshot) -> Iterator[Finding]:
     present = [node for node in snapshot.of("Node") if not is_away(snapshot, node)]
     movable = defaultdict[str, list[tuple[Ref, Pod]]](list)
     for workload, template in snapshot.derived(pod_templates).items():
-        own = _running(snapshot, workload) if workload.kind != "CronJob" else []
+        running_pods = _list_running_pods(snapshot, workload) if workload.kind != "CronJob" else []
         if len(present) > 1:
-            yield from _concentrated(workload, template, own)
-        for pod in own if template.replicas else ():
-            successor = Pod.of(workload.namespace, _admitted(snapshot, template, own), claims_of(pod["spec"]))
-            movable[pod["spec"]["nodeName"]].append((workload, successor))
+            yield from _check_spread(workload, template, running_pods)
+        for pod in running_pods if template.replicas else ():
+            replacement = Pod.of(
+                workload.namespace, _apply_admission(snapshot, template, running_pods), claims_of(pod["spec"])
+            )
+            movable[pod["spec"]["nodeName"]].append((workload, replacement))
     cluster = Cluster(snapshot.derived(without_ours))
     for node in present:
         cluster.begin((), lost=node.name)
-        homeless: list[Evidence] = []
-        for workload, successor in sorted(
+        unplaced: list[Evidence] = []
+        for workload, replacement in sorted(
             movable[node.name], key=lambda pair: -pair[1].requests.get("memory", 0)
         ):
-            reasons = cluster.place(successor)
+            reasons = cluster.place(replacement)
             # Only lack of capacity counts: a pod that is pinned to its node is not expected to move.
             if any(reason.startswith(scheduler.INSUFFICIENT) for reason in reasons.values()):
-                homeless.append(Evidence(str(workload), _by_reason(reasons)))
-        if homeless:
-            message = f"without it the other nodes have no room for {len(homeless)} of its pods"
-            yield Finding.of(NO_SPARE_CAPACITY, node, message, *homeless)
+                unplaced.append(Evidence(str(workload), _format_reasons(reasons)))
+        if unplaced:
+            message = f"without it the other nodes have no room for {len(unplaced)} of its pods"
+            yield Finding.of(NO_SPARE_CAPACITY, node, message, *unplaced)
 
 
-def _concentrated(workload: Ref, template: Template, own: Sequence[JsonObject]) -> Iterator[Finding]:
-    nodes, replicas = Counter(pod["spec"]["nodeName"] for pod in own), template.replicas
+def _check_spread(workload: Ref, template: Template, running_pods: Sequence[JsonObject]) -> Iterator[Finding]:
+    nodes, replicas = Counter(pod["spec"]["nodeName"] for pod in running_pods), template.replicas
     # High availability is expected of workloads with several replicas, and of the cluster DNS.
     if not nodes or (replicas <= 1 and labels(template.pod).get("k8s-app") != "kube-dns"):
         return
-    node, most = nodes.most_common(1)[0]
+    node, pod_count = nodes.most_common(1)[0]
     if len(nodes) == 1:
-        yield Finding.of(ALL_ON_ONE_NODE, workload, f"it has {counted(most, 'pod')}, all on the node {node}")
-    elif workload.kind == "StatefulSet" and replicas >= _SMALLEST_QUORUM and replicas - most <= replicas // 2:
-        message = f"{most} of its {replicas} pods are on the node {node}: the others are not a majority"
+        yield Finding.of(
+            ALL_ON_ONE_NODE, workload, f"it has {counted(pod_count, 'pod')}, all on the node {node}"
+        )
+    elif (
+        workload.kind == "StatefulSet"
+        and replicas >= _SMALLEST_QUORUM
+        and replicas - pod_count <= replicas // 2
+    ):
+        message = f"{pod_count} of its {replicas} pods are on the node {node}: the others are not a majority"
         yield Finding.of(QUORUM_ON_ONE_NODE, workload, message)

@@ -57,7 +57,8 @@ EMPTY_VALUE = Rule(
 )
 TRAILING_NEWLINE = Rule(
     "TrailingNewline",
-    summary="A variable from a Secret ends with a newline, and the container logs an error about it or an authentication failure.",
+    summary="A variable from a Secret ends with a newline, and the container logs an error about it or an "
+    "authentication failure.",
     remediation="Write it without the newline: `printf %s`.",
     failing="The password was made by `echo | base64`, and the server refuses it.",
     harmless="The program trims the value, and logs no error.",
@@ -67,7 +68,8 @@ TRAILING_NEWLINE = Rule(
 )
 ENCODED_TWICE = Rule(
     "EncodedTwice",
-    summary="A variable from a Secret is base64-encoded twice, and the container logs an error about it or an authentication failure.",
+    summary="A variable from a Secret is base64-encoded twice, and the container logs an error about it or an "
+    "authentication failure.",
     remediation="Encode it only once: `stringData` takes the plain value.",
     failing="An encoded password is in `stringData`, and the server refuses it.",
     harmless="The value is a random key in base64.",
@@ -78,7 +80,7 @@ ENCODED_TWICE = Rule(
 
 FIELD = "flaws"
 """Field added to a scrubbed Secret: the affected keys, by the reason of each flaw's rule."""
-_FORMS: Mapping[Rule, re.Pattern[str]] = {
+_FLAW_PATTERNS: Mapping[Rule, re.Pattern[str]] = {
     NOT_DECRYPTED: re.compile(r"ENC\[AES256_GCM,data:"),
     # ${DB_PASSWORD}    postgres://app:<no value>@db
     NOT_RENDERED: re.compile(r"\$\{[A-Z_][A-Z0-9_]*\}\s*\Z|[^\n]{0,500}<no value>"),
@@ -104,13 +106,15 @@ _CREDENTIAL_NAME = re.compile(r"(?i)pass|token|secret|key")
 
 def flaws(plain: dict[str, str]) -> dict[str, list[str]]:
     """Return the keys that have each flaw."""
-    found = {rule: [key for key in plain if form.match(plain[key])] for rule, form in _FORMS.items()}
-    found[ENCODED_TWICE] = [key for key in found[ENCODED_TWICE] if _hides_text(plain[key])]
-    found[NOT_DECODED] = [key for key in found[NOT_DECODED] if _FILE_NAME.fullmatch(key)]
-    return {rule.reason: keys for rule, keys in found.items() if keys}
+    keys_by_rule = {
+        rule: [key for key in plain if pattern.match(plain[key])] for rule, pattern in _FLAW_PATTERNS.items()
+    }
+    keys_by_rule[ENCODED_TWICE] = [key for key in keys_by_rule[ENCODED_TWICE] if _is_encoded_text(plain[key])]
+    keys_by_rule[NOT_DECODED] = [key for key in keys_by_rule[NOT_DECODED] if _FILE_NAME.fullmatch(key)]
+    return {rule.reason: keys for rule, keys in keys_by_rule.items() if keys}
 
 
-def _hides_text(value: str) -> bool:
+def _is_encoded_text(value: str) -> bool:
     """Whether a base64 value decodes to printable text. A random key decodes to binary data instead."""
     try:
         return base64.b64decode(value, validate=True).decode("ascii").strip().isprintable()
@@ -119,11 +123,11 @@ def _hides_text(value: str) -> bool:
 
 
 def _flawed_keys(snapshot: Snapshot, secret: Ref) -> list[tuple[Rule, str]]:
-    stated = table(snapshot.get(secret), FIELD)
-    return [(rule, key) for rule in _FORMS for key in stated.get(rule.reason, ())]
+    recorded_flaws = table(snapshot.get(secret), FIELD)
+    return [(rule, key) for rule in _FLAW_PATTERNS for key in recorded_flaws.get(rule.reason, ())]
 
 
-def _finding(
+def _build_finding(
     rule: Rule, secret: Ref, key: str, user: Ref, *evidence: Evidence, level: Level | None = None
 ) -> Finding:
     message = f"its key {key} {_DESCRIPTIONS[rule]}, and {user} reads it"
@@ -138,7 +142,9 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         for rule, key in _flawed_keys(snapshot, secret):
             if rule in _REPORTED_WITHOUT_LOG:
                 uses = snapshot.derived(References).to.get(secret, ())
-                yield from (_finding(rule, secret, key, user) for user, use in uses if use.key in {"", key})
+                yield from (
+                    _build_finding(rule, secret, key, user) for user, use in uses if use.key in {"", key}
+                )
 
 
 def blamed(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
@@ -148,7 +154,7 @@ def blamed(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Itera
     `port_variables` are included.
     """
     yield from port_variables.blamed(snapshot, pod, container, log)
-    variables = [*_variables(snapshot, pod, container)]
+    variables = [*_list_secret_variables(snapshot, pod, container)]
     refused = REFUSED.search(log.text) is not None
     credentials = [name for name, _, _ in variables if refused and _CREDENTIAL_NAME.search(name)]
     workload = snapshot.derived(Pods).top(pod)
@@ -156,13 +162,13 @@ def blamed(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Itera
         certain = credentials == [name] or re.search(rf"\b{re.escape(name)}\b", log.text)
         for rule in (rule for rule, flawed in _flawed_keys(snapshot, secret) if flawed == key):
             if certain:
-                yield _finding(rule, secret, key, workload, log, level="problem")
+                yield _build_finding(rule, secret, key, workload, log, level="problem")
             # Charts leave the credentials of unused features empty.
             elif name in credentials and rule is not EMPTY_VALUE:
-                yield _finding(rule, secret, key, workload, log)
+                yield _build_finding(rule, secret, key, workload, log)
 
 
-def _variables(snapshot: Snapshot, pod: Ref, container: str) -> Iterator[tuple[str, Ref, str]]:
+def _list_secret_variables(snapshot: Snapshot, pod: Ref, container: str) -> Iterator[tuple[str, Ref, str]]:
     """Yield the name, the Secret and the key of each variable that a container takes from a Secret."""
     for spec in (spec for spec in containers(snapshot.get(pod)) if spec["name"] == container):
         for variable in tables(spec.get("env")):

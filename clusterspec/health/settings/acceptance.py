@@ -65,13 +65,13 @@ def label(entry: Acceptance) -> str:
 
 
 @cache
-def _pieces(pattern: str) -> list[str]:
+def _split_pattern(pattern: str) -> list[str]:
     return " ".join(pattern.split()).split("*")
 
 
-def _fits(text: str, pattern: str) -> bool:
+def _matches_pattern(text: str, pattern: str) -> bool:
     """Whether text matches a ``*`` pattern. Taking each piece's first occurrence avoids backtracking."""
-    first, *rest = _pieces(pattern)
+    first, *rest = _split_pattern(pattern)
     if not rest or not text.startswith(first):
         return text == first and not rest
     position = len(first)
@@ -89,11 +89,11 @@ def matching(
 
     rule: by default the one that has this reason. slug: identifies the known issue, if the finding is one.
     """
-    entries = [entry for entry in acceptances if _fits(subject, entry.object)]
+    entries = [entry for entry in acceptances if _matches_pattern(subject, entry.object)]
     if not entries:
         return []
     reasons = catalogue.list_names(reason, rule, slug)
-    entries = [entry for entry in entries if any(_fits(name, entry.finding) for name in reasons)]
+    entries = [entry for entry in entries if any(_matches_pattern(name, entry.finding) for name in reasons)]
     return sorted(entries, key=lambda entry: entry.expires, reverse=True)
 
 
@@ -102,13 +102,13 @@ def why_accepted(entry: Acceptance) -> str:
     return f"accepted until {entry.expires}: {entry.reason}"
 
 
-def accept(found: Iterable[F], acceptances: Iterable[Acceptance], today: date) -> Sorted[F]:
+def accept(findings: Iterable[F], acceptances: Iterable[Acceptance], today: date) -> Sorted[F]:
     """Separate accepted findings from open ones. An expired acceptance is noted in the open finding."""
     acceptances = tuple(acceptances)
     still_open: list[F] = []
     accepted: list[tuple[F, str]] = []
     matched = set[str]()
-    for finding in found:
+    for finding in findings:
         entries = matching(str(finding.object), finding.reason, acceptances, finding.rule, finding.slug)
         matched.update(map(label, entries))
         if not entries:

@@ -22,7 +22,7 @@ from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.reports.model import NotJudged
 from clusterspec.text import listed, sentence
 
-_SIMILAR = 0.75
+_MIN_SIMILARITY = 0.75
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,110 +40,133 @@ class _Unmatched:
 
 def notes(snapshot: Snapshot) -> list[str]:
     """Return one sentence per unmatched setting."""
-    return [sentence(f"The {each.what} {each}") for each in snapshot.derived(_every)]
+    return [sentence(f"The {setting.what} {setting}") for setting in snapshot.derived(_find_unmatched)]
 
 
 def gaps(snapshot: Snapshot) -> list[NotJudged]:
     """Return the unmatched settings as "not checked" entries for a scenario's record."""
-    return [NotJudged(1, f"1 {each.what}", str(each)) for each in snapshot.derived(_every)]
+    return [NotJudged(1, f"1 {setting.what}", str(setting)) for setting in snapshot.derived(_find_unmatched)]
 
 
-def _every(snapshot: Snapshot) -> list[_Unmatched]:
-    finders = (_promises, _entries, _idle_workloads, _optional_nodes, _disabled_rules)
-    return [*dict.fromkeys(each for finder in finders for each in finder(snapshot))]
+def _find_unmatched(snapshot: Snapshot) -> list[_Unmatched]:
+    finders = (
+        _check_backup_requirements,
+        _check_operator_entries,
+        _check_idle_workloads,
+        _check_optional_nodes,
+        _check_disabled_rules,
+    )
+    return [*dict.fromkeys(setting for finder in finders for setting in finder(snapshot))]
 
 
-def _meant(written: str, known: Iterable[str], cutoff: float = _SIMILAR) -> str:
+def _suggest_name(written: str, known: Iterable[str], cutoff: float = _MIN_SIMILARITY) -> str:
     by_lower = {name.lower(): name for name in known}
-    near = get_close_matches(written[:200].lower(), by_lower, n=1, cutoff=cutoff)
-    return f"; did you mean “{by_lower[near[0]]}”?" if near else ""
+    close_matches = get_close_matches(written[:200].lower(), by_lower, n=1, cutoff=cutoff)
+    return f"; did you mean “{by_lower[close_matches[0]]}”?" if close_matches else ""
 
 
-def _in_scope(snapshot: Snapshot, pattern: str) -> bool:
+def _is_in_scope(snapshot: Snapshot, pattern: str) -> bool:
     """Whether the snapshot covers every namespace that a "namespace/name" pattern can match."""
     return not snapshot.namespace or pattern.startswith(f"{snapshot.namespace}/")
 
 
-def _promises(snapshot: Snapshot) -> Iterator[_Unmatched]:
+def _check_backup_requirements(snapshot: Snapshot) -> Iterator[_Unmatched]:
     for pattern in snapshot.expectations.promised_backups:
-        places = [data.place(stored.ref) for stored in data.every(snapshot)]
+        qualified_names = [data.place(stored.ref) for stored in data.every(snapshot)]
         # If all PVCs are known, the mismatch is reported as a problem instead.
         is_problem = not snapshot.namespace and snapshot.knows(CLAIM, pattern.rpartition("/")[0])
-        if _in_scope(snapshot, pattern) and not is_problem and not _any_fits(places, pattern):
-            why = f"no PVC or database that was read has such a name{_meant(pattern, places)}"
-            yield _Unmatched("backup requirement", pattern, why)
+        if _is_in_scope(snapshot, pattern) and not is_problem and not _has_match(qualified_names, pattern):
+            explanation = (
+                f"no PVC or database that was read has such a name{_suggest_name(pattern, qualified_names)}"
+            )
+            yield _Unmatched("backup requirement", pattern, explanation)
         for stored in data.every(snapshot):
             if stored.doubt and fnmatchcase(data.place(stored.ref), pattern):
                 yield _Unmatched("backup requirement", pattern, stored.doubt, "cannot be checked")
 
 
-def _any_fits(names: Iterable[str], pattern: str) -> bool:
+def _has_match(names: Iterable[str], pattern: str) -> bool:
     return any(fnmatchcase(name, pattern) for name in names)
 
 
-def _idle_workloads(snapshot: Snapshot) -> Iterator[_Unmatched]:
+def _check_idle_workloads(snapshot: Snapshot) -> Iterator[_Unmatched]:
     for pattern in snapshot.expectations.idle_workloads:
-        places = [
+        qualified_names = [
             data.place(ref) for ref, item in snapshot.objects.items() if "replicas" in table(item, "spec")
         ]
-        if _in_scope(snapshot, pattern) and snapshot.of("Deployment") and not _any_fits(places, pattern):
-            yield _Unmatched("idle workload", pattern, f"no workload has this name{_meant(pattern, places)}")
+        if (
+            _is_in_scope(snapshot, pattern)
+            and snapshot.of("Deployment")
+            and not _has_match(qualified_names, pattern)
+        ):
+            yield _Unmatched(
+                "idle workload",
+                pattern,
+                f"no workload has this name{_suggest_name(pattern, qualified_names)}",
+            )
 
 
-def _optional_nodes(snapshot: Snapshot) -> Iterator[_Unmatched]:
+def _check_optional_nodes(snapshot: Snapshot) -> Iterator[_Unmatched]:
     nodes = snapshot.of("Node")
     for selector in snapshot.expectations.optional_nodes if nodes else ():
         if not any(optional_nodes.is_optional([selector], ref.name, node) for ref, node in nodes.items()):
             yield _Unmatched("optional node", selector, "no such node is in the cluster now")
 
 
-def _disabled_rules(snapshot: Snapshot) -> Iterator[_Unmatched]:
+def _check_disabled_rules(snapshot: Snapshot) -> Iterator[_Unmatched]:
     """Yield disabled reasons that look like typos of rule names. Others may be an operator's own reasons."""
     for reason in sorted(snapshot.expectations.disabled):
-        if not reasons.is_known(reason) and (meant := _meant(reason, catalogue.reasons(), reasons.A_SLIP)):
-            yield _Unmatched("disabled rule", reason, f"no rule has this name{meant}")
+        if not reasons.is_known(reason) and (
+            suggestion := _suggest_name(reason, catalogue.reasons(), reasons.A_SLIP)
+        ):
+            yield _Unmatched("disabled rule", reason, f"no rule has this name{suggestion}")
 
 
-def _entries(snapshot: Snapshot) -> Iterator[_Unmatched]:
+def _check_operator_entries(snapshot: Snapshot) -> Iterator[_Unmatched]:
     entries = descriptions.of_owner(snapshot.expectations.operator_files)
     by_kind = defaultdict[tuple[str, str], list[JsonObject]](list)
     for item in snapshot.objects.values() if entries else ():
         by_kind[group_kind(item)].append(item)
     for entry in entries:
-        items = [item for kind, own in by_kind.items() if entry.is_about(*kind) for item in own]
-        whys = [*_absent_kinds(entry, [*by_kind])]
+        items = [
+            item for kind, kind_objects in by_kind.items() if entry.is_about(*kind) for item in kind_objects
+        ]
+        explanations = [*_describe_missing_kinds(entry, [*by_kind])]
         if items:
-            whys += (*_absent_paths(snapshot, entry, items), *_absent_keys(entry, items))
+            explanations += (
+                *_describe_missing_paths(snapshot, entry, items),
+                *_describe_missing_keys(entry, items),
+            )
         # If an entry lists several kinds, the remaining kinds still match.
-        what = "part of the operator entry" if items else "operator entry"
-        yield from (_Unmatched(what, entry.name, why) for why in whys)
+        setting_type = "part of the operator entry" if items else "operator entry"
+        yield from (_Unmatched(setting_type, entry.name, explanation) for explanation in explanations)
 
 
-def _absent_kinds(entry: Entry, present: Sequence[tuple[str, str]]) -> Iterator[str]:
+def _describe_missing_kinds(entry: Entry, present: Sequence[tuple[str, str]]) -> Iterator[str]:
     kinds = [kind for group, kind in present if fnmatchcase(group, entry.group)]
     if not kinds:
-        homes = {group for group, kind in present if kind in entry.kinds}
-        meant = f"; did you mean “{homes.pop()}”?" if len(homes) == 1 else ""
-        yield f"no object has the group “{entry.group}”{meant or _meant(entry.group, dict(present))}"
+        groups = {group for group, kind in present if kind in entry.kinds}
+        suggestion = f"; did you mean “{groups.pop()}”?" if len(groups) == 1 else ""
+        yield f"no object has the group “{entry.group}”{suggestion or _suggest_name(entry.group, dict(present))}"
         return
     for pattern in entry.kinds:
-        if not _any_fits(kinds, pattern):
-            yield f"no object of its group has the kind {pattern}{_meant(pattern, kinds)}"
+        if not _has_match(kinds, pattern):
+            yield f"no object of its group has the kind {pattern}{_suggest_name(pattern, kinds)}"
 
 
-def _absent_paths(snapshot: Snapshot, entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
+def _describe_missing_paths(snapshot: Snapshot, entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
     # A message is there only while something is wrong.
     quoted = entry.quote if any(entry.holds_for(snapshot, item) for item in items) else ()
     paths = (*entry.when, entry.since, entry.schedule, entry.last_success, *entry.ignore, *quoted)
     for path in filter(None, paths):
         values = [value for item in items for value in values_at(item, path)]
         if not values:
-            yield f"no object of its kinds has {path}{_meant(path, _paths_beside(path, items))}"
+            yield f"no object of its kinds has {path}{_suggest_name(path, _list_similar_paths(path, items))}"
         else:
-            yield from _unequal(path, values, entry.when.get(path, ()))
+            yield from _explain_impossible_match(path, values, entry.when.get(path, ()))
 
 
-def _paths_beside(path: str, items: Sequence[JsonObject]) -> Iterator[str]:
+def _list_similar_paths(path: str, items: Sequence[JsonObject]) -> Iterator[str]:
     """Yield candidate corrections of a path, replacing its first missing key with each key that exists."""
     steps = [f"{key}[{selected}]" if selected else key for key, selected in descriptions.steps(path)]
     for depth in reversed(range(1, len(steps))):
@@ -155,22 +178,22 @@ def _paths_beside(path: str, items: Sequence[JsonObject]) -> Iterator[str]:
             return
 
 
-def _absent_keys(entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
+def _describe_missing_keys(entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
     wanted: Mapping[str, descriptions.Patterns] = {"label": entry.labels, "annotation": entry.annotations}
     for noun, keys in wanted.items():
         tables = [table(item, "metadata", f"{noun}s") for item in items] if keys else []
         for key, patterns in keys.items():
-            if values := [own[key] for own in tables if key in own]:
-                yield from _unequal(f"the {noun} {key}", values, patterns)
+            if values := [mapping[key] for mapping in tables if key in mapping]:
+                yield from _explain_impossible_match(f"the {noun} {key}", values, patterns)
             else:
-                present = {name for own in tables for name in own}
-                yield f"no object of its kinds has the {noun} {key}{_meant(key, present)}"
+                present = {name for mapping in tables for name in mapping}
+                yield f"no object of its kinds has the {noun} {key}{_suggest_name(key, present)}"
 
 
-def _unequal(where: str, values: Sequence[object], patterns: Sequence[str]) -> Iterator[str]:
+def _explain_impossible_match(where: str, values: Sequence[object], patterns: Sequence[str]) -> Iterator[str]:
     """Yield why a comparison can never match. A value that merely does not occur now is normal."""
     texts = {descriptions.as_text(value) for value in values if not isinstance(value, dict)}
-    failing = [pattern for pattern in patterns if pattern.strip("*?") and not _any_fits(texts, pattern)]
+    failing = [pattern for pattern in patterns if pattern.strip("*?") and not _has_match(texts, pattern)]
     if failing and not texts:
         yield f"{where} is a table, which cannot be {listed(failing)}"
     elif failing and any(text.startswith(REDACTED) for text in texts):

@@ -97,14 +97,14 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if phase == "Lost":
             yield Finding.of(CLAIM_LOST, ref, f"its {node_fit.volume_of(snapshot, ref)} is gone")
         elif phase == "Pending":
-            yield from _pending(snapshot, ref, claim)
+            yield from _check_pending_pvc(snapshot, ref, claim)
     for ref, volume in snapshot.of("PersistentVolume").items():
         if (status := part(volume, "status")).get("phase") == "Failed":
             yield Finding.of(VOLUME_FAILED, ref, line(status.get("message")))
     yield from adrift(snapshot)
 
 
-def _pending(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Finding]:
+def _check_pending_pvc(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Finding]:
     spec = part(claim, "spec")
     storage_class = snapshot.get(Ref("StorageClass", "", spec.get("storageClassName") or ""))
     pods = [
@@ -132,7 +132,7 @@ def _pending(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Findin
 
     provisioner = storage_class.get("provisioner", _NO_PROVISIONER)
     static = provisioner == _NO_PROVISIONER or bool(spec.get("volumeName") or spec.get("selector"))
-    explanation = next(_explanations(snapshot, ref, static=static), None)
+    explanation = next(_explain_unbound(snapshot, ref, static=static), None)
     rule, notes = CLAIM_PENDING, [line(event.get("message")) for event in events]
     remediation = f"Read its Events: `{ref.kubectl('describe')}`"
     # An empty class is deliberate: it requests a statically provisioned volume.
@@ -147,12 +147,13 @@ def _pending(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Findin
         remediation = explanation.remediation if rule is CLAIM_PENDING else remediation
 
     needs = [reference.target for reference in snapshot.derived(References).of.get(ref, ())]
-    silent = storage_class and not events and not explanation
-    provisioners = messages.controllers(snapshot, "", "persistentvolumes", "create") if silent else []
+    is_unexplained = storage_class and not events and not explanation
+    provisioners = messages.controllers(snapshot, "", "persistentvolumes", "create") if is_unexplained else []
     yield Finding.of(
         rule,
         ref,
-        "; ".join(notes) or f"no volume has been provisioned by {storage_class.get('provisioner') or 'its class'}",
+        "; ".join(notes)
+        or f"no volume has been provisioned by {storage_class.get('provisioner') or 'its class'}",
         *(of_event(ref, event) for event in events),
         reason=str(events[0].get("reason") or "") if events else "",
         remediation=remediation,
@@ -164,15 +165,15 @@ def _pending(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Findin
     )
 
 
-def _explanations(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[_Explanation]:
+def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[_Explanation]:
     """Explain why the closest volumes do not bind to a PVC, closest first.
 
     static: no provisioner will create a volume for the PVC.
     """
-    named = node_fit.volume_of(snapshot, ref)
+    requested_volume = node_fit.volume_of(snapshot, ref)
     for name, volume in snapshot.of("PersistentVolume").items():
-        meant = name == named or binding.claim_of(volume) == ref
-        if meant and part(volume, "status").get("phase") == "Released":
+        is_intended = name == requested_volume or binding.claim_of(volume) == ref
+        if is_intended and part(volume, "status").get("phase") == "Released":
             yield _Explanation(
                 name,
                 f"{name} is Released, and still reserved for an earlier PVC",
@@ -180,17 +181,19 @@ def _explanations(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[_Ex
             )
     if not static:
         return
-    taken = binding.taken(snapshot, ref)
-    if len(taken) == 1:
-        ((name, holder),) = taken.items()
+    bound_volumes = binding.taken(snapshot, ref)
+    if len(bound_volumes) == 1:
+        ((name, holder),) = bound_volumes.items()
         text = f"{name} would fit, but is already bound to {holder}"
         yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
-    for name, why in binding.misfits(snapshot, ref).items():
+    for name, mismatch in binding.misfits(snapshot, ref).items():
         yield _Explanation(
-            name, f"{name} is free, but {why}", "Change the PVC or this volume so that they match."
+            name, f"{name} is free, but {mismatch}", "Change the PVC or this volume so that they match."
         )
-    for name, holder in taken.items():
-        text = f"the {len(taken)} volumes that would fit are already bound, such as {name} to {holder}"
+    for name, holder in bound_volumes.items():
+        text = (
+            f"the {len(bound_volumes)} volumes that would fit are already bound, such as {name} to {holder}"
+        )
         yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
 
 

@@ -17,7 +17,7 @@ DATABASE = re.compile(
 _DATA = re.compile(
     r"(?i).*(?:\b|_)(?:(?:data|storage|uploads?)[_.-]?(?:dir(?:ectory)?|folder|path)|paths_data)"
 )
-_NOT_MEANT_TO_LAST = re.compile(
+_DISPOSABLE_DATA = re.compile(
     r"(?i)cache|(?:temp|tmp)[_.-]|geo|mmdb|static|seed|sample|test|schema|/(?:usr/share|run|dev)/"
 )
 """Matches data that a program regenerates, or only reads from its image."""
@@ -26,25 +26,29 @@ _PATH = re.compile(r"(?:sqlite\w*:///|file:(?://)?)?(/[^\s$?]*)(?:\?.*)?")
 
 def unmounted(container: JsonObject) -> list[str]:
     """Return a container's data path settings, unless any of those paths overlaps a volume mount."""
-    mounts = [_folder(str(mount.get("mountPath"))) for mount in tables(container.get("volumeMounts"))]
-    places = {
-        name: _folder(path[1])
-        for name, value in _settings(container)
+    mounts = [
+        _normalize_directory(str(mount.get("mountPath"))) for mount in tables(container.get("volumeMounts"))
+    ]
+    data_paths = {
+        name: _normalize_directory(path[1])
+        for name, value in _list_settings(container)
         if (path := _PATH.fullmatch(value))
         and (DATABASE.fullmatch(name) or _DATA.fullmatch(name))
-        and not _NOT_MEANT_TO_LAST.search(f"{name} {value}")
+        and not _DISPOSABLE_DATA.search(f"{name} {value}")
     }
     mounted = any(
-        place.startswith(mount) or mount.startswith(place) for place in places.values() for mount in mounts
+        data_path.startswith(mount) or mount.startswith(data_path)
+        for data_path in data_paths.values()
+        for mount in mounts
     )
-    return [] if mounted else [*places]
+    return [] if mounted else [*data_paths]
 
 
-def _folder(path: str) -> str:
+def _normalize_directory(path: str) -> str:
     return posixpath.join(posixpath.normpath(path), "")
 
 
-def _settings(container: JsonObject) -> Iterator[tuple[str, str]]:
+def _list_settings(container: JsonObject) -> Iterator[tuple[str, str]]:
     yield from (
         (str(variable.get("name")), str(variable.get("value"))) for variable in tables(container.get("env"))
     )

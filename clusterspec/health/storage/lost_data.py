@@ -29,7 +29,8 @@ VOLUME_DATA_GONE = Rule(
 )
 CLAIM_MADE_ANEW = Rule(
     "ClaimMadeAnew",
-    summary="A PVC was recreated, and its previous volume is Released. This is a warning unless the data is known not to have been restored.",
+    summary="A PVC was recreated, and its previous volume is Released. This is a warning unless the data is "
+    "known not to have been restored.",
     remediation="Check whether the PVC has its data. If not, bind a PVC to the previous volume.",
     failing="A PVC was pruned and applied again, and its application has started on a new volume.",
     harmless="The new PVC was restored from a snapshot.",
@@ -39,7 +40,7 @@ CLAIM_MADE_ANEW = Rule(
     permanent=True,
 )
 
-_OBJECTS_OF_DRIVERS = {
+_VOLUME_KIND_BY_DRIVER = {
     "driver.longhorn.io": ("longhorn.io", "Volume"),
     "zfs.csi.openebs.io": ("zfs.openebs.io", "ZFSVolume"),
 }
@@ -50,29 +51,29 @@ def analyze_further(snapshot: Snapshot, _known: object) -> Iterator[Finding]:
     """Yield the PVCs whose data is gone."""
     for ref, volume in snapshot.of("PersistentVolume").items():
         claim = claim_of(volume)
-        item = snapshot.get(claim)
-        if table(item, "status").get("phase") != "Bound" or is_scratch(snapshot, claim):
+        manifest = snapshot.get(claim)
+        if table(manifest, "status").get("phase") != "Bound" or is_scratch(snapshot, claim):
             continue
         if volume_of(snapshot, claim) == ref:
-            yield from _without_object(snapshot, claim, ref)
+            yield from _check_driver_volume(snapshot, claim, ref)
         elif table(volume, "status").get("phase") == "Released":
-            yield from _made_anew(snapshot, claim, ref)
+            yield from _check_recreated_pvc(snapshot, claim, ref)
 
 
-def _of_drivers(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]]:
-    found: dict[tuple[str, str], list[Ref]] = {kind: [] for kind in _OBJECTS_OF_DRIVERS.values()}
-    for ref, item in snapshot.objects.items():
-        if (kind := group_kind(item)) in found:
-            found[kind].append(ref)
-    return found
+def _index_driver_volumes(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]]:
+    refs_by_kind: dict[tuple[str, str], list[Ref]] = {kind: [] for kind in _VOLUME_KIND_BY_DRIVER.values()}
+    for ref, manifest in snapshot.objects.items():
+        if (kind := group_kind(manifest)) in refs_by_kind:
+            refs_by_kind[kind].append(ref)
+    return refs_by_kind
 
 
-def _without_object(snapshot: Snapshot, claim: Ref, ref: Ref) -> Iterator[Finding]:
+def _check_driver_volume(snapshot: Snapshot, claim: Ref, ref: Ref) -> Iterator[Finding]:
     csi = table(snapshot.get(ref), "spec", "csi")
-    kind, handle = _OBJECTS_OF_DRIVERS.get(str(csi.get("driver"))), csi.get("volumeHandle")
+    kind, handle = _VOLUME_KIND_BY_DRIVER.get(str(csi.get("driver"))), csi.get("volumeHandle")
     if kind is None or not handle:
         return
-    present = snapshot.derived(_of_drivers)[kind]
+    present = snapshot.derived(_index_driver_volumes)[kind]
     # A driver keeps all its volume objects in its own namespace.
     are_listed = snapshot.knows(kind[1], present[0].namespace) if present else snapshot.knows(kind[1])
     if are_listed and all(other.name != handle for other in present):
@@ -85,35 +86,35 @@ def _without_object(snapshot: Snapshot, claim: Ref, ref: Ref) -> Iterator[Findin
         )
 
 
-def _made_anew(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterator[Finding]:
-    item, old, new = snapshot.get(claim), snapshot.get(former), snapshot.get(volume_of(snapshot, claim))
+def _check_recreated_pvc(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterator[Finding]:
+    manifest, old, new = snapshot.get(claim), snapshot.get(former), snapshot.get(volume_of(snapshot, claim))
     is_retained = table(old, "spec").get("persistentVolumeReclaimPolicy") == "Retain"
     former_uid = str(table(old, "spec", "claimRef").get("uid") or "")
-    is_another = not former_uid or former_uid != uid_of(item)
+    is_another = not former_uid or former_uid != uid_of(manifest)
     # A volume that is older than its PVC was deliberately chosen for its data.
-    is_new = bool(new) and created(old) < created(item) <= created(new)
-    if not (is_retained and is_another and is_new) or _is_passing(snapshot, claim):
+    is_new = bool(new) and created(old) < created(manifest) <= created(new)
+    if not (is_retained and is_another and is_new) or _is_temporary(snapshot, claim):
         return
     evidence = emptiness.evidence(snapshot, claim, old)
-    was_filled = emptiness.has_a_source(item) and not emptiness.restores_nothing(snapshot, claim)
+    was_filled = emptiness.has_a_source(manifest) and not emptiness.restores_nothing(snapshot, claim)
     if emptiness.is_same_place(new, old) or (was_filled and not evidence):
         return
     state = evidence or "the objects do not show whether its data was restored"
     yield Finding.of(
         CLAIM_MADE_ANEW,
         claim,
-        f"it was recreated at {created(item)}, and its former volume, {former}, is Released; {state}",
+        f"it was recreated at {created(manifest)}, and its former volume, {former}, is Released; {state}",
         # A replica gets its data from its peers.
         level="problem" if evidence and not _has_peers(snapshot, claim) else "warning",
         related=(former,),
-        since=created(item),
+        since=created(manifest),
     )
 
 
-def _is_passing(snapshot: Snapshot, claim: Ref) -> bool:
-    above = owner(snapshot, claim)
+def _is_temporary(snapshot: Snapshot, claim: Ref) -> bool:
+    owner_ref = owner(snapshot, claim)
     is_deleted = "deletionTimestamp" in snapshot.get(claim)["metadata"]
-    return is_deleted or is_made_by_a_tool(snapshot, claim) or bool(above and above.kind == "Pod")
+    return is_deleted or is_made_by_a_tool(snapshot, claim) or bool(owner_ref and owner_ref.kind == "Pod")
 
 
 def _has_peers(snapshot: Snapshot, claim: Ref) -> bool:

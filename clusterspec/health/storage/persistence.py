@@ -17,7 +17,8 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 
 DATA_NOT_PERSISTENT = Rule(
     "DataNotPersistent",
-    summary="A single-instance database, or the data of a workload with a PVC, is stored outside any persistent volume.",
+    summary="A single-instance database, or the data of a workload with a PVC, is stored outside any "
+    "persistent volume.",
     remediation="Save the data first; then mount a PVC at that path.",
     failing="A StatefulSet with one pod has `/var/lib/postgresql/data` on an emptyDir.",
     harmless="Three members of etcd, which restore each other, each have an emptyDir.",
@@ -60,17 +61,19 @@ _WEEK_SECONDS = 7 * 86400
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report replaced PVCs, unmounted PVCs and data outside persistent volumes."""
     for deployment in snapshot.of("Deployment"):
-        yield from _replaced_claims(snapshot, deployment)
+        yield from _check_replaced_pvcs(snapshot, deployment)
     for workload, item in {**snapshot.of("Deployment"), **snapshot.of("StatefulSet")}.items():
         if not any(snapshot.derived(Pods).alive(workload)):
             continue
-        found: list[Finding] = []
-        if all(_EPHEMERAL_VOLUMES & volume.keys() for _, volume in _mounts(item)):
-            found = [*_unmounted_claims(snapshot, workload)] or [*_database_on_empty_dir(workload, item)]
-        yield from found or _data_beside_volumes(workload, item)
+        findings: list[Finding] = []
+        if all(_EPHEMERAL_VOLUMES & volume.keys() for _, volume in _list_mounts(item)):
+            findings = [*_check_unmounted_pvcs(snapshot, workload)] or [
+                *_check_empty_dir_database(workload, item)
+            ]
+        yield from findings or _check_data_paths(workload, item)
 
 
-def _mounts(item: JsonObject) -> list[tuple[JsonObject, JsonObject]]:
+def _list_mounts(item: JsonObject) -> list[tuple[JsonObject, JsonObject]]:
     """Return each mount of a workload with its volume, which is empty for a volumeClaimTemplate."""
     volumes = {volume.get("name"): volume for volume in tables(table(template(item), "spec").get("volumes"))}
     return [
@@ -82,7 +85,7 @@ def _mounts(item: JsonObject) -> list[tuple[JsonObject, JsonObject]]:
 
 def keeps_a_database(item: JsonObject) -> bool:
     """Whether a workload mounts a volume where the usual images keep a database."""
-    return any(_DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")) for mount, _ in _mounts(item))
+    return any(_DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")) for mount, _ in _list_mounts(item))
 
 
 def _claim_templates(item: JsonObject) -> list[str]:
@@ -102,39 +105,43 @@ def _is_used(snapshot: Snapshot, claim: Ref) -> bool:
     return bool(snapshot.derived(References).to.get(claim))
 
 
-def _data_beside_volumes(workload: Ref, item: JsonObject) -> Iterator[Finding]:
+def _check_data_paths(workload: Ref, item: JsonObject) -> Iterator[Finding]:
     """Report data in a container's own file system. Without a PVC, only single-replica databases count."""
     claims = {*_claims_by_volume(item), *_claim_templates(item)}
     for container in tables(table(template(item), "spec").get("containers")):
-        lasting = [
+        persistent_mounts = [
             mount["mountPath"]
             for mount in tables(container.get("volumeMounts"))
             if mount.get("name") in claims and not mount.get("readOnly")
         ]
         for setting in container.get(data_paths.FIELD, ()):
-            if lasting or (data_paths.DATABASE.fullmatch(setting) and desired(workload, item) == 1):
-                where = f"outside its volume at {', '.join(lasting)}" if lasting else "on no volume"
+            if persistent_mounts or (data_paths.DATABASE.fullmatch(setting) and desired(workload, item) == 1):
+                location = (
+                    f"outside its volume at {', '.join(persistent_mounts)}"
+                    if persistent_mounts
+                    else "on no volume"
+                )
                 message = (
-                    f"{setting} puts the data of container {container['name']} {where}, "
+                    f"{setting} puts the data of container {container['name']} {location}, "
                     "so the data is lost when the container restarts"
                 )
                 yield Finding.of(DATA_NOT_PERSISTENT, workload, message, latent=True, aside=True)
 
 
-def _database_on_empty_dir(workload: Ref, item: JsonObject) -> Iterator[Finding]:
+def _check_empty_dir_database(workload: Ref, item: JsonObject) -> Iterator[Finding]:
     """Report a single-replica StatefulSet whose database is on an emptyDir.
 
     Other workloads are exempt: a Deployment may be a queue or a cache, and replicas restore each other.
     """
     if workload.kind != "StatefulSet" or desired(workload, item) != 1:
         return
-    for mount, volume in _mounts(item):
+    for mount, volume in _list_mounts(item):
         if "emptyDir" in volume and _DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")):
             message = f"its database in {mount['mountPath']} is on an emptyDir, and is lost with its only pod"
             yield Finding.of(DATA_NOT_PERSISTENT, workload, message, latent=True)
 
 
-def _unmounted_claims(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
+def _check_unmounted_pvcs(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     """Report an unmounted PVC from the workload's template, or an unused Pending PVC named after it.
 
     A Bound PVC with such a name is ignored, because it may be a leftover.
@@ -154,7 +161,7 @@ def _unmounted_claims(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
             )
 
 
-def _replaced_claims(snapshot: Snapshot, deployment: Ref) -> Iterator[Finding]:
+def _check_replaced_pvcs(snapshot: Snapshot, deployment: Ref) -> Iterator[Finding]:
     """Report a rollout that switched to a new, empty PVC. A PVC created earlier may have been populated."""
     owned = snapshot.derived(Pods).owned.get(deployment, ())
     replica_sets = sorted((snapshot.get(ref) for ref in owned if ref.kind == "ReplicaSet"), key=created)
@@ -169,10 +176,10 @@ def _replaced_claims(snapshot: Snapshot, deployment: Ref) -> Iterator[Finding]:
                 abs(snapshot.age(created(snapshot.get(new))) - rollout_age) < _SAME_ROLLOUT_SECONDS
             )
             is_empty = came_with_rollout and not table(snapshot.get(new), "spec", "dataSourceRef")
-            is_left = table(snapshot.get(old), "status").get("phase") == "Bound" and not _is_used(
+            is_abandoned = table(snapshot.get(old), "status").get("phase") == "Bound" and not _is_used(
                 snapshot, old
             )
-            if is_empty and is_left:
+            if is_empty and is_abandoned:
                 yield Finding.of(
                     CLAIM_REPLACED,
                     deployment,

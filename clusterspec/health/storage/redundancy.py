@@ -25,25 +25,25 @@ STORAGE_DEGRADED = Rule(
 
 
 @cache
-def _entries() -> list[descriptions.Entry]:
-    with_general = descriptions.load([Path(__file__).with_suffix(".toml")])
-    return [entry for entry in with_general if entry not in descriptions.load()]
+def _load_entries() -> list[descriptions.Entry]:
+    all_entries = descriptions.load([Path(__file__).with_suffix(".toml")])
+    return [entry for entry in all_entries if entry not in descriptions.load()]
 
 
 @cache
-def _entries_about(group: str, kind: str) -> list[descriptions.Entry]:
-    return [entry for entry in _entries() if entry.is_about(group, kind)]
+def _find_entries(group: str, kind: str) -> list[descriptions.Entry]:
+    return [entry for entry in _load_entries() if entry.is_about(group, kind)]
 
 
 def is_replicated_storage(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether ``redundancy.toml`` describes how this kind of object reports degradation."""
-    return bool(_entries_about(*group_kind(snapshot.get(ref))))
+    return bool(_find_entries(*group_kind(snapshot.get(ref))))
 
 
 def degraded(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield each degraded object once."""
     for ref, item in snapshot.objects.items():
-        entries = (entry for entry in _entries_about(*group_kind(item)) if entry.holds_for(snapshot, item))
+        entries = (entry for entry in _find_entries(*group_kind(item)) if entry.holds_for(snapshot, item))
         if entry := next(entries, None):
             quoted = "; ".join(
                 str(value) for path in entry.quote for value in descriptions.values_at(item, path)

@@ -24,19 +24,19 @@ AUTOSCALER_AT_MAXIMUM = Rule(
     needs=("HorizontalPodAutoscaler",),
 )
 
-_ALL_OF_THE_REQUEST = 100
+_FULL_UTILIZATION_PERCENT = 100
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report autoscalers that need more pods than maxReplicas allows."""
-    for ref, item in snapshot.of("HorizontalPodAutoscaler").items():
-        spec, limited = table(item, "spec"), condition(item, "ScalingLimited")
+    for ref, autoscaler in snapshot.of("HorizontalPodAutoscaler").items():
+        spec, limited = table(autoscaler, "spec"), condition(autoscaler, "ScalingLimited")
         # ScalingLimited is also set for minReplicas and for scaling rate limits.
         if (limited.get("status"), limited.get("reason")) != ("True", "TooManyReplicas"):
             continue
-        utilization = _utilization(item)
+        utilization = _read_utilization(autoscaler)
         is_pinned = spec.get("minReplicas", 1) == spec.get("maxReplicas")
-        if is_pinned and max(utilization.values(), default=0) <= _ALL_OF_THE_REQUEST:
+        if is_pinned and max(utilization.values(), default=0) <= _FULL_UTILIZATION_PERCENT:
             continue
         target, since = table(spec, "scaleTargetRef"), limited.get("lastTransitionTime") or ""
         used = listed(
@@ -54,7 +54,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         )
 
 
-def _utilization(autoscaler: JsonObject) -> dict[str, int]:
+def _read_utilization(autoscaler: JsonObject) -> dict[str, int]:
     """Return the pods' use of each resource, in per cent of their requests."""
     resources = (
         table(metric, "resource") or table(metric, "containerResource")

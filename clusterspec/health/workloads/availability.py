@@ -86,7 +86,7 @@ _ROLLOUT_SECONDS = 120
 """Grace period for a new pod while other pods of its workload are serving."""
 _EVICTION_SECONDS = 360
 """Kubernetes moves a pod after its node has been silent for five minutes."""
-_FEWEST_ATTEMPTS = 3
+_MIN_ATTEMPTS = 3
 _OUTDATED = "in a pod of an earlier template, "
 _RETRIED = (
     IMAGE_PULL_BACK_OFF,
@@ -100,25 +100,27 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for all workloads except Jobs, and for other objects that their pods show at fault."""
     pods = snapshot.derived(Pods)
     declared = (ref for kind in WORKLOADS for ref in snapshot.of(kind) if pods.top(ref) == ref)
-    found = [
+    findings = [
         finding
         for ref in dict.fromkeys((*declared, *pods.of))
         if ref.kind not in {"Job", "CronJob"}
         and "deletionTimestamp" not in snapshot.get(ref)["metadata"]
         and not absent_pods.rests(snapshot, ref)
-        for finding in _of_workload(snapshot, ref)
+        for finding in _check_workload(snapshot, ref)
     ]
-    return shared_servers.folded(snapshot, [*memory_pressure.folded(snapshot, found)])
+    return shared_servers.folded(snapshot, [*memory_pressure.folded(snapshot, findings)])
 
 
-def _of_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    found = [*of_pods(snapshot, ref), *starts.evicted(snapshot, ref)]
+def _check_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    findings = [*of_pods(snapshot, ref), *starts.evicted(snapshot, ref)]
     if ref.kind in WORKLOADS:
-        found += (*refused(snapshot, ref), *rollouts.blocked(snapshot, ref))
-        found += _unexplained(snapshot, ref, [finding for finding in found if finding.object == ref])
-        found = [*_with_counts(snapshot, ref, found)]
-    yield from found
-    for container in snapshot.derived(_with_complaints).get(ref, ()):
+        findings += (*refused(snapshot, ref), *rollouts.blocked(snapshot, ref))
+        findings += _check_workload_status(
+            snapshot, ref, [finding for finding in findings if finding.object == ref]
+        )
+        findings = [*_add_ready_counts(snapshot, ref, findings)]
+    yield from findings
+    for container in snapshot.derived(_index_containers_with_logs).get(ref, ()):
         yield from container.refusals()
     for name, pod in snapshot.derived(Pods).alive(ref):
         if is_ready(pod) and snapshot.events(name, "Unhealthy"):
@@ -126,52 +128,57 @@ def _of_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
                 yield from Container(snapshot, ref, name, status, 0).flapping()
 
 
-def _with_counts(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iterator[Finding]:
+def _add_ready_counts(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Add the ready pod count to a workload's findings, and mark them latent if enough pods are serving."""
     item = snapshot.get(ref)
-    troubled = {pod for finding in found for pod in finding.related}
-    serving = sum(is_ready(pod) and name not in troubled for name, pod in snapshot.derived(Pods).alive(ref))
-    wanted = desired(ref, item)
-    for finding in found:
+    failing_pods = {pod for finding in findings for pod in finding.related}
+    serving = sum(
+        is_ready(pod) and name not in failing_pods for name, pod in snapshot.derived(Pods).alive(ref)
+    )
+    desired_count = desired(ref, item)
+    for finding in findings:
         if finding.object != ref:
             yield finding
             continue
-        stated = _with_outdated_pod(snapshot, finding) if ref.kind == "StatefulSet" else finding
-        message = f"{_ready(ref, item)} of {wanted} ready; {stated.message}"
-        yield replace(stated, message=message, latent=0 < wanted <= serving)
+        annotated = _note_outdated_pod(snapshot, finding) if ref.kind == "StatefulSet" else finding
+        message = f"{_count_ready_pods(ref, item)} of {desired_count} ready; {annotated.message}"
+        yield replace(annotated, message=message, latent=0 < desired_count <= serving)
 
 
-def _with_outdated_pod(snapshot: Snapshot, found: Finding) -> Finding:
+def _note_outdated_pod(snapshot: Snapshot, finding: Finding) -> Finding:
     """Note when a StatefulSet pod is stuck on an old template: unready pods are never replaced."""
-    item = snapshot.get(found.object)
+    item = snapshot.get(finding.object)
     rollout = RolloutStatus("StatefulSet", item)
     in_order = part(item, "spec").get("podManagementPolicy") != "Parallel"
     # Deleting helps no pod that is merely starting, or whose kubelet is gone.
-    if not in_order or found.young or found.rule in {NODE_NOT_READY, EVICTED}:
-        return found
-    for ref in found.related:
+    if not in_order or finding.young or finding.rule in {NODE_NOT_READY, EVICTED}:
+        return finding
+    for ref in finding.related:
         pod = snapshot.get(ref)
         if ref.kind == "Pod" and not is_ready(pod) and rollout.is_outdated(pod):
-            message = found.message.removeprefix(_OUTDATED)
+            message = finding.message.removeprefix(_OUTDATED)
             return replace(
-                found,
+                finding,
                 message=f"pod {ref.name} keeps an earlier template until it is ready; {message}",
-                remediation=f"If the template is now correct, delete the pod so that it is recreated: `{ref.kubectl('delete')}`",
+                remediation="If the template is now correct, delete the pod so that it is recreated: "
+                f"`{ref.kubectl('delete')}`",
             )
-    return found
+    return finding
 
 
-def _with_complaints(snapshot: Snapshot) -> dict[Ref, list[Container]]:
+def _index_containers_with_logs(snapshot: Snapshot) -> dict[Ref, list[Container]]:
     """Return, by workload, the ready containers that have log lines in the snapshot."""
-    found = defaultdict[Ref, list[Container]](list)
+    containers_by_workload = defaultdict[Ref, list[Container]](list)
     for log in snapshot.logs:
         if not log.previous and is_ready(snapshot.get(log.pod)):
             workload = snapshot.derived(Pods).top(log.pod)
-            found[workload].append(Container(snapshot, workload, log.pod, {"name": log.container}, 0))
-    return found
+            containers_by_workload[workload].append(
+                Container(snapshot, workload, log.pod, {"name": log.container}, 0)
+            )
+    return containers_by_workload
 
 
-def _ready(ref: Ref, item: JsonObject) -> int:
+def _count_ready_pods(ref: Ref, item: JsonObject) -> int:
     fields = ("numberReady",) if ref.kind == "DaemonSet" else ("readyReplicas", "availableReplicas")
     return max(part(item, "status").get(field, 0) for field in fields)
 
@@ -180,44 +187,50 @@ def of_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     """Yield findings for a workload's failing pods, starting with pods of the current template."""
     alive = dict(snapshot.derived(Pods).alive(workload))
     grace = _ROLLOUT_SECONDS if any(map(is_ready, alive.values())) else READINESS_PROBE_FAILED.grace
-    troubled = [
+    failing_pods = [
         ref
         for ref, pod in alive.items()
         if (not is_ready(pod) or any(status.get("restartCount") for status in statuses(pod)))
         and not absent_pods.is_excused(snapshot, ref)
     ]
-    outdated = pod_revisions.outdated(snapshot, workload) if troubled else set[Ref]()
-    troubled = pod_revisions.newest_first(snapshot, troubled)
-    present = [
-        found for ref in troubled if ref not in outdated for found in _of_pod(snapshot, workload, ref, grace)
+    outdated = pod_revisions.outdated(snapshot, workload) if failing_pods else set[Ref]()
+    failing_pods = pod_revisions.newest_first(snapshot, failing_pods)
+    current_findings = [
+        finding
+        for ref in failing_pods
+        if ref not in outdated
+        for finding in _check_pod(snapshot, workload, ref, grace)
     ]
-    yield from present
-    yield from _retried(snapshot, present)
-    told = {found for found in present if not found.young and found.level == "problem"}
-    for found in (
-        found for ref in troubled if ref in outdated for found in _of_pod(snapshot, workload, ref, grace)
+    yield from current_findings
+    yield from _warn_about_retries(snapshot, current_findings)
+    reported = {finding for finding in current_findings if not finding.young and finding.level == "problem"}
+    for finding in (
+        finding
+        for ref in failing_pods
+        if ref in outdated
+        for finding in _check_pod(snapshot, workload, ref, grace)
     ):
-        if found.object != workload:
-            yield found
-        elif found in told:
+        if finding.object != workload:
+            yield finding
+        elif finding in reported:
             # The two findings are merged later, and an already corrected mistake must not add evidence.
-            yield replace(found, evidence=(), because=(), outdated=True)
+            yield replace(finding, evidence=(), because=(), outdated=True)
         else:
-            yield replace(found, message=_OUTDATED + found.message, outdated=True)
+            yield replace(finding, message=_OUTDATED + finding.message, outdated=True)
 
 
-def _retried(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
+def _warn_about_retries(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield warnings for start errors that may still clear.
 
     The original findings stay within their grace period, so that callers wait for the rollout.
     """
-    lasting = {finding for finding in found if not finding.young}
-    for finding in found:
-        if finding.rule in _RETRIED and finding not in lasting:
+    persistent = {finding for finding in findings if not finding.young}
+    for finding in findings:
+        if finding.rule in _RETRIED and finding not in persistent:
             is_pull = finding.rule is IMAGE_PULL_BACK_OFF
             events = snapshot.events(finding.related[0], finding.reason)
             # The first attempts to set up a volume or sandbox often fail during a healthy start.
-            if is_pull or sum(map(occurrences, events)) >= _FEWEST_ATTEMPTS:
+            if is_pull or sum(map(occurrences, events)) >= _MIN_ATTEMPTS:
                 yield Finding.of(
                     START_RETRIED,
                     finding.object,
@@ -231,7 +244,7 @@ def _retried(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
                 )
 
 
-def _of_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterator[Finding]:
+def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterator[Finding]:
     pod = snapshot.get(ref)
     node, running = node_of(pod), part(pod, "status").get("phase") == "Running"
     node_ready, scheduled = (
@@ -255,12 +268,12 @@ def _of_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterat
             young=away and snapshot.age(since) < _EVICTION_SECONDS,
             since=since,
         )
-    elif found := [
+    elif findings := [
         finding
         for status in statuses(pod)
         for finding in Container(snapshot, workload, ref, status, grace).findings()
     ]:
-        yield from found
+        yield from findings
     else:
         # A task never needs to be ready.
         is_task = part(pod, "spec").get("restartPolicy", "Always") != "Always"
@@ -268,7 +281,7 @@ def _of_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterat
             yield starts.not_started(snapshot, workload, ref, grace)
 
 
-def _unexplained(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iterator[Finding]:
+def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield workload-level problems that the existing findings do not explain."""
     item = snapshot.get(ref)
     progress, excused = condition(item, "Progressing"), absent_pods.excused_count(snapshot, ref)
@@ -276,11 +289,13 @@ def _unexplained(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iter
         if not excused and not idle.zero_is_meant(snapshot, ref):
             rule = SELECTS_NO_NODE if ref.kind == "DaemonSet" else SCALED_TO_ZERO
             yield Finding.of(rule, ref, "it is scaled to 0")
-    elif any(not finding.young and finding.level == "problem" for finding in found):
+    elif any(not finding.young and finding.level == "problem" for finding in findings):
         return
     elif progress.get("reason") == "ProgressDeadlineExceeded" and not excused:
-        yield from (replace(finding, young=False, level="problem") for finding in found if not finding.aside)
-        if not found:
+        yield from (
+            replace(finding, young=False, level="problem") for finding in findings if not finding.aside
+        )
+        if not findings:
             yield Finding.of(
                 PROGRESS_DEADLINE_EXCEEDED,
                 ref,
@@ -289,28 +304,35 @@ def _unexplained(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iter
                 remediation=f"Find out why its new pods do not become available: `{ref.kubectl('describe')}`",
                 since=progress.get("lastTransitionTime") or "",
             )
-    elif _ready(ref, item) + excused < desired(ref, item) and not any(finding.young for finding in found):
-        yield _unavailable(snapshot, ref)
+    elif _count_ready_pods(ref, item) + excused < desired(ref, item) and not any(
+        finding.young for finding in findings
+    ):
+        yield _report_unavailable(snapshot, ref)
 
 
-def _unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
+def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
     item, pods = snapshot.get(ref), snapshot.derived(Pods)
-    own = {name: snapshot.get(name) for name in pods.of.get(ref, ())}
+    workload_pods = {name: snapshot.get(name) for name in pods.of.get(ref, ())}
     deleted = {
         name: pod["metadata"]["deletionTimestamp"]
-        for name, pod in own.items()
+        for name, pod in workload_pods.items()
         if "deletionTimestamp" in pod["metadata"]
     }
     changes = [
         condition(item, "Progressing").get("lastUpdateTime"),
-        *(condition(pod, "Ready").get("lastTransitionTime") for pod in own.values()),
+        *(condition(pod, "Ready").get("lastTransitionTime") for pod in workload_pods.values()),
         *deleted.values(),
     ]
-    failing = [of_condition(ref, said) for said in conditions(item) if said.get("status") == "False"]
+    failing = [
+        of_condition(ref, workload_condition)
+        for workload_condition in conditions(item)
+        if workload_condition.get("status") == "False"
+    ]
     remediation = f"Read its Events: `{ref.kubectl('describe')}`"
-    if stranded := [name for name in deleted if is_away(snapshot, node_of(own[name]))]:
+    if stranded := [name for name in deleted if is_away(snapshot, node_of(workload_pods[name]))]:
         message = (
-            f"it waits for pod {stranded[0].name} to terminate on {node_of(own[stranded[0]])}, which is offline"
+            f"it waits for pod {stranded[0].name} to terminate on {node_of(workload_pods[stranded[0]])}, "
+            "which is offline"
         )
         remediation = "Keep its pods off optional nodes."
     elif part(item, "spec").get("paused"):

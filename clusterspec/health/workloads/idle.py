@@ -15,9 +15,9 @@ from clusterspec.kube.conditions import condition, conditions
 from clusterspec.kube.objects import kind_of
 
 # The phase Stopped, the types Paused and cnpg.io/hibernation, and nmstate's Ignored for a policy that matches no node
-_RESTING = re.compile(r"(?i)(?:.*/)?(?:paused|suspended|hibernat(?:ed|ion)|stopped|ignored)")
+_IDLE_STATE = re.compile(r"(?i)(?:.*/)?(?:paused|suspended|hibernat(?:ed|ion)|stopped|ignored)")
 # Crossplane: Synced=False, with the reason ReconcilePaused
-_RESTING_REASON = re.compile(r"Paused$")
+_IDLE_REASON = re.compile(r"Paused$")
 _MINIMUM_PATHS = ("spec.minReplicas", "spec.minReplicaCount", "spec.replicas.min")
 _OWNER_LEVELS = 6
 
@@ -28,39 +28,39 @@ def zero_is_meant(snapshot: Snapshot, workload: Ref) -> bool:
     Zero is intentional if the user declared the workload idle, if a working autoscaler or on-demand starter manages
     it, or if the resource that owns it is idle or is Ready without it.
     """
-    place = f"{workload.namespace}/{workload.name}"
-    if any(fnmatchcase(place, pattern) for pattern in snapshot.expectations.idle_workloads):
+    qualified_name = f"{workload.namespace}/{workload.name}"
+    if any(fnmatchcase(qualified_name, pattern) for pattern in snapshot.expectations.idle_workloads):
         return True
     if autoscalers := autoscalers_of(snapshot, workload):
-        return any(_may_stop_it(snapshot, autoscaler) for autoscaler in autoscalers)
+        return any(_can_scale_to_zero(snapshot, autoscaler) for autoscaler in autoscalers)
     item, operator = snapshot.get(workload), owner(snapshot, workload)
     return (
         (workload.kind not in WORKLOADS and _has_zero_replicas(item))
         or _is_declared_idle(snapshot, item)
-        or (operator is not None and (is_at_rest(snapshot, operator) or _says_ready(snapshot.get(operator))))
+        or (operator is not None and (is_at_rest(snapshot, operator) or _is_ready(snapshot.get(operator))))
     )
 
 
 def autoscalers_of(snapshot: Snapshot, workload: Ref) -> list[Ref]:
     """Return the objects that set the replicas of a workload."""
-    return snapshot.derived(_autoscalers).get(workload, [])
+    return snapshot.derived(_index_autoscalers).get(workload, [])
 
 
-def _autoscalers(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
-    found = defaultdict[Ref, list[Ref]](list)
+def _index_autoscalers(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
+    autoscalers_by_target = defaultdict[Ref, list[Ref]](list)
     for ref, item in snapshot.objects.items():
         # An Argo Rollout takes over the template of the Deployment in its workloadRef and scales it down.
         target = table(item, "spec", "scaleTargetRef") or table(item, "spec", "workloadRef")
         if target.get("name"):
             version = str(target.get("apiVersion") or "")
             kind = kind_of(str(target.get("kind") or "Deployment"), version)
-            found[Ref(kind, ref.namespace, str(target["name"]))].append(ref)
-    return found
+            autoscalers_by_target[Ref(kind, ref.namespace, str(target["name"]))].append(ref)
+    return autoscalers_by_target
 
 
-def _may_stop_it(snapshot: Snapshot, autoscaler: Ref) -> bool:
+def _can_scale_to_zero(snapshot: Snapshot, autoscaler: Ref) -> bool:
     item = snapshot.get(autoscaler)
-    if _rests_itself(snapshot, autoscaler):
+    if _is_idle(snapshot, autoscaler):
         return True
     if any(condition(item, name).get("status") == "False" for name in ("Ready", "AbleToScale")):
         return False
@@ -75,17 +75,17 @@ def is_at_rest(snapshot: Snapshot, ref: Ref) -> bool:
     for _ in range(_OWNER_LEVELS):
         if current is None:
             break
-        if _rests_itself(snapshot, current):
+        if _is_idle(snapshot, current):
             return True
         current = owner(snapshot, current)
     return False
 
 
-def _rests_itself(snapshot: Snapshot, ref: Ref) -> bool:
+def _is_idle(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
     if ref.kind in WORKLOADS or ref.kind == "Node":
         return False
-    return _has_zero_replicas(item) or _is_declared_idle(snapshot, item) or _says_it_rests(item)
+    return _has_zero_replicas(item) or _is_declared_idle(snapshot, item) or _has_idle_status(item)
 
 
 def _has_zero_replicas(item: JsonObject) -> bool:
@@ -97,14 +97,20 @@ def _is_declared_idle(snapshot: Snapshot, item: JsonObject) -> bool:
     return entry is not None and entry.means == "idle"
 
 
-def _says_ready(item: JsonObject) -> bool:
+def _is_ready(item: JsonObject) -> bool:
     return condition(item, "Ready").get("status") == "True"
 
 
-def _says_it_rests(item: JsonObject) -> bool:
+def _has_idle_status(item: JsonObject) -> bool:
     phases = (str(table(item, "status").get(key)) for key in ("phase", "state"))
-    return any(map(_RESTING.fullmatch, phases)) or any(
-        (said.get("status") == "True" and _RESTING.fullmatch(str(said.get("type"))))
-        or (said.get("type") == "Synced" and _RESTING_REASON.search(str(said.get("reason"))))
-        for said in conditions(item)
+    return any(map(_IDLE_STATE.fullmatch, phases)) or any(
+        (
+            status_condition.get("status") == "True"
+            and _IDLE_STATE.fullmatch(str(status_condition.get("type")))
+        )
+        or (
+            status_condition.get("type") == "Synced"
+            and _IDLE_REASON.search(str(status_condition.get("reason")))
+        )
+        for status_condition in conditions(item)
     )

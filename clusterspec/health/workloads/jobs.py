@@ -91,29 +91,29 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if part(cron_job, "spec").get("suspend"):
             yield Finding.of(SUSPENDED, ref, "it starts no Jobs", check="other", latent=True)
         elif not absent_pods.rests(snapshot, ref):
-            yield from _of_cron_job(snapshot, ref, cron_job)
+            yield from _check_cron_job(snapshot, ref, cron_job)
     for ref, job in snapshot.of("Job").items():
         if snapshot.derived(Pods).top(ref).kind != "CronJob" and not part(job, "spec").get("suspend"):
-            yield from _unfinished(snapshot, ref, [ref])
-            if _end(job).get("type") == "Failed" and _still_counts(snapshot, ref, job):
-                yield from _failed(snapshot, ref, ref)
-    yield from _incomplete_backups(snapshot)
+            yield from _check_unfinished_jobs(snapshot, ref, [ref])
+            if _get_final_condition(job).get("type") == "Failed" and _is_failure_current(snapshot, ref, job):
+                yield from _report_failed_job(snapshot, ref, ref)
+    yield from _check_backup_logs(snapshot)
 
 
-def _of_cron_job(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> Iterator[Finding]:
-    jobs = _oldest_first(snapshot, ref, "Job")
-    found = [*_unfinished(snapshot, ref, jobs), *_last_run(snapshot, ref, cron_job, jobs)]
-    yield from found
-    if all(finding.young for finding in found):
-        yield from [*_missed(snapshot, ref, cron_job, jobs)] or _piled_up(snapshot, ref, jobs)
+def _check_cron_job(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> Iterator[Finding]:
+    jobs = _list_owned_by_age(snapshot, ref, "Job")
+    findings = [*_check_unfinished_jobs(snapshot, ref, jobs), *_check_last_run(snapshot, ref, cron_job, jobs)]
+    yield from findings
+    if all(finding.young for finding in findings):
+        yield from [*_check_schedule(snapshot, ref, cron_job, jobs)] or _check_hung_jobs(snapshot, ref, jobs)
 
 
-def _oldest_first(snapshot: Snapshot, owner: Ref, kind: str) -> list[Ref]:
+def _list_owned_by_age(snapshot: Snapshot, owner: Ref, kind: str) -> list[Ref]:
     owned = (ref for ref in snapshot.derived(Pods).owned.get(owner, ()) if ref.kind == kind)
     return sorted(owned, key=lambda ref: (created(snapshot.get(ref)), ref))
 
 
-def _incomplete_backups(snapshot: Snapshot) -> Iterator[Finding]:
+def _check_backup_logs(snapshot: Snapshot) -> Iterator[Finding]:
     for log in snapshot.logs:
         ref = snapshot.derived(Pods).top(log.pod)
         done = part(snapshot.get(log.pod), "status").get("phase") == "Succeeded"
@@ -142,13 +142,13 @@ def names_a_backup(*names: str) -> bool:
     return any(map(_BACKUP.search, names))
 
 
-def _end(job: JsonObject) -> JsonObject:
+def _get_final_condition(job: JsonObject) -> JsonObject:
     """Return a finished Job's Failed or Complete condition; empty if it has not finished."""
     ends = (condition(job, name) for name in ("Failed", "Complete"))
     return next((end for end in ends if end.get("status") == "True"), dict[str, Any]())
 
 
-def _still_counts(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
+def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
     """Whether a failed Job should still be reported.
 
     The failure expires when a later Job with the same base name succeeds, or after a day unless GitOps manages the
@@ -158,7 +158,7 @@ def _still_counts(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
     if any(
         f"{other.name}-".startswith(f"{stem}-")
         and created(later) > created(job)
-        and _end(later).get("type") == "Complete"
+        and _get_final_condition(later).get("type") == "Complete"
         for other, later in snapshot.of("Job", ref.namespace).items()
     ):
         return False
@@ -168,21 +168,34 @@ def _still_counts(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
         marks & _GITOPS_MARKS and not marks & _HOOK_MARKS and not parts(job, "metadata", "ownerReferences")
     )
     return (
-        bool(from_git) or snapshot.age(_end(job).get("lastTransitionTime") or created(job)) < _HISTORY_SECONDS
+        bool(from_git)
+        or snapshot.age(_get_final_condition(job).get("lastTransitionTime") or created(job))
+        < _HISTORY_SECONDS
     )
 
 
-def _unfinished(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
-    found = [*of_pods(snapshot, ref)]
-    found += (finding for job in jobs if not _end(snapshot.get(job)) for finding in refused(snapshot, job))
-    return (replace(finding, check="jobs") if finding.object == ref else finding for finding in found)
+def _check_unfinished_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
+    findings = [*of_pods(snapshot, ref)]
+    findings += (
+        finding
+        for job in jobs
+        if not _get_final_condition(snapshot.get(job))
+        for finding in refused(snapshot, job)
+    )
+    return (replace(finding, check="jobs") if finding.object == ref else finding for finding in findings)
 
 
-def _last_run(snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]) -> Iterator[Finding]:
-    status, ended = part(cron_job, "status"), [job for job in jobs if _end(snapshot.get(job))]
+def _check_last_run(
+    snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]
+) -> Iterator[Finding]:
+    status, ended = part(cron_job, "status"), [job for job in jobs if _get_final_condition(snapshot.get(job))]
     success, start = status.get("lastSuccessfulTime") or "", status.get("lastScheduleTime") or ""
-    if ended and _end(last := snapshot.get(ended[-1]))["type"] == "Failed" and success <= created(last):
-        yield from _failed(snapshot, ref, ended[-1])
+    if (
+        ended
+        and _get_final_condition(last := snapshot.get(ended[-1]))["type"] == "Failed"
+        and success <= created(last)
+    ):
+        yield from _report_failed_job(snapshot, ref, ended[-1])
     elif (
         success < start
         and not status.get("active")
@@ -200,27 +213,27 @@ def _last_run(snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence
         )
 
 
-def _failed(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Finding]:
-    said, since = _end(snapshot.get(job)), created(snapshot.get(job))
-    headline = f"{job} failed: {said.get('reason')}"
+def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Finding]:
+    failure, since = _get_final_condition(snapshot.get(job)), created(snapshot.get(job))
+    headline = f"{job} failed: {failure.get('reason')}"
     failed = [
         container
-        for pod in _oldest_first(snapshot, job, "Pod")[-1:]
+        for pod in _list_owned_by_age(snapshot, job, "Pod")[-1:]
         for field in ("initContainerStatuses", "containerStatuses")
         for status in parts(snapshot.get(pod), "status", field)
         if (container := Container(snapshot, ref, pod, status, 0)).ended.get("exitCode")
     ]
     if not failed:
-        message = "; ".join(filter(None, (headline, line(said.get("message")))))
-        yield Finding.of(JOB_FAILED, ref, message, of_condition(job, said), related=(job,), since=since)
+        message = "; ".join(filter(None, (headline, line(failure.get("message")))))
+        yield Finding.of(JOB_FAILED, ref, message, of_condition(job, failure), related=(job,), since=since)
         return
     # The kubelet ends a sidecar by a signal once the other containers have ended.
-    crash, *proved = min(failed, key=lambda container: container.is_sidecar).crash()
+    crash, *related_findings = min(failed, key=lambda container: container.is_sidecar).crash()
     yield Finding.of(
         OOM_KILLED if crash.rule is OOM_KILLED else JOB_FAILED,
         ref,
         f"{headline}; {crash.message}",
-        of_condition(job, said),
+        of_condition(job, failure),
         *crash.evidence,
         remediation=crash.remediation,
         check="jobs",
@@ -228,32 +241,37 @@ def _failed(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Finding]:
         because=crash.because,
         since=since,
     )
-    yield from proved
+    yield from related_findings
 
 
-def _piled_up(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
+def _check_hung_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
     """Report several Jobs that run far longer than earlier ones. A single long Job is not suspicious."""
     statuses = {job: part(snapshot.get(job), "status") for job in jobs}
     started = {job: status["startTime"] for job, status in statuses.items() if status.get("startTime")}
     completed = [job for job in started if statuses[job].get("completionTime")]
-    active = [job for job in started if statuses[job].get("active") and not _end(snapshot.get(job))]
+    active = [
+        job for job in started if statuses[job].get("active") and not _get_final_condition(snapshot.get(job))
+    ]
     if not completed or len(active) <= 1:
         return
     oldest = min(active, key=started.__getitem__)
-    since, usual = started[oldest], _longest_seconds(snapshot, jobs)
-    overdue = snapshot.age(since) > max(JOBS_DO_NOT_END.grace, _HANGS_FACTOR * usual)
+    since, usual_seconds = started[oldest], _longest_seconds(snapshot, jobs)
+    overdue = snapshot.age(since) > max(JOBS_DO_NOT_END.grace, _HANGS_FACTOR * usual_seconds)
     if overdue and all(started[job] < since for job in completed):
         yield Finding.of(
             JOBS_DO_NOT_END,
             ref,
-            f"{len(active)} of its Jobs have not finished, {oldest} since {since}; earlier ones took {usual:.0f} s",
-            remediation=_read_the_log_of(oldest),
+            (
+                f"{len(active)} of its Jobs have not finished, {oldest} since {since}; earlier ones took "
+                f"{usual_seconds:.0f} s"
+            ),
+            remediation=_advise_reading_log(oldest),
             related=(oldest,),
             since=since,
         )
 
 
-def _read_the_log_of(job: Ref) -> str:
+def _advise_reading_log(job: Ref) -> str:
     return f"Find out what it waits for: `{job.kubectl('logs')}`"
 
 
@@ -270,7 +288,7 @@ def _longest_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:
     )
 
 
-def _first_missed(
+def _find_first_missed_start(
     snapshot: Snapshot, cron_job: JsonObject, starts: int, late_seconds: float = 0
 ) -> datetime | None:
     spec, last = part(cron_job, "spec"), part(cron_job, "status").get("lastScheduleTime")
@@ -287,31 +305,33 @@ def _first_missed(
 
 def is_overrun(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether the next start of a CronJob is past, in whichever time zone its controller is."""
-    return _first_missed(snapshot, snapshot.get(ref), 1) is not None
+    return _find_first_missed_start(snapshot, snapshot.get(ref), 1) is not None
 
 
-def _missed(snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]) -> Iterator[Finding]:
-    status, usual = part(cron_job, "status"), _longest_seconds(snapshot, jobs)
+def _check_schedule(
+    snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]
+) -> Iterator[Finding]:
+    status, usual_seconds = part(cron_job, "status"), _longest_seconds(snapshot, jobs)
     active = [Ref("Job", ref.namespace, job.get("name", "")) for job in parts(status, "active")]
     running_seconds = snapshot.age(status.get("lastScheduleTime"))
-    if active and running_seconds < _USUAL_FACTOR * usual:
+    if active and running_seconds < _USUAL_FACTOR * usual_seconds:
         return
     # Jobs that have succeeded and were removed may have taken as long as this one.
-    comparable = usual or not status.get("lastSuccessfulTime")
-    first = _first_missed(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
-    if not first and active and comparable and running_seconds > _HANGS_FACTOR * usual:
-        first = _first_missed(snapshot, cron_job, _PREVENTED_STARTS)
+    comparable = usual_seconds or not status.get("lastSuccessfulTime")
+    first = _find_first_missed_start(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
+    if not first and active and comparable and running_seconds > _HANGS_FACTOR * usual_seconds:
+        first = _find_first_missed_start(snapshot, cron_job, _PREVENTED_STARTS)
     if not first:
         return
     since = first.strftime("%Y-%m-%dT%H:%M:%SZ")
     events = [of_event(ref, event) for event in snapshot.events(ref)[:1]]
-    why = f"; {active[0]} still runs" if active else "".join(f"; {event.text}" for event in events)
+    detail = f"; {active[0]} still runs" if active else "".join(f"; {event.text}" for event in events)
     yield Finding.of(
         SCHEDULE_MISSED,
         ref,
-        f"it has started no Job since the one due at {since} was missed{why}",
+        f"it has started no Job since the one due at {since} was missed{detail}",
         *events,
-        remediation=_read_the_log_of(active[0])
+        remediation=_advise_reading_log(active[0])
         if active
         else f"Read its Events: `{ref.kubectl('describe')}`",
         related=active,

@@ -37,7 +37,7 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
     if not snapshot.knows("PersistentVolume"):
         return
     # Statically provisioned volumes need no StorageClass object.
-    made_by_hand = {
+    static_classes = {
         part(volume, "spec").get("storageClassName")
         for volume in snapshot.of("PersistentVolume").values()
         if _PROVISIONED_BY not in part(volume, "metadata", "annotations")
@@ -45,7 +45,11 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
     for workload, template in snapshot.derived(pod_templates).items():
         for claim in parts(template.item, "spec", "volumeClaimTemplates"):
             name = part(claim, "spec").get("storageClassName")
-            if name and name not in made_by_hand and snapshot.lacks(absent := Ref("StorageClass", "", name)):
+            if (
+                name
+                and name not in static_classes
+                and snapshot.lacks(absent := Ref("StorageClass", "", name))
+            ):
                 yield Finding.of(
                     NOT_FOUND,
                     absent,
@@ -82,7 +86,11 @@ def absent_services(snapshot: Snapshot) -> Iterator[Finding]:
 def without_controller(snapshot: Snapshot) -> Iterator[Finding]:
     """Report long-running pods that no controller would recreate."""
     for pod in running_pods(snapshot.derived(without_ours)):
-        lasting = pod["spec"].get("restartPolicy", "Always") == "Always"
-        if lasting and not parts(pod, "metadata", "ownerReferences") and not is_transient(snapshot, pod):
+        is_long_running = pod["spec"].get("restartPolicy", "Always") == "Always"
+        if (
+            is_long_running
+            and not parts(pod, "metadata", "ownerReferences")
+            and not is_transient(snapshot, pod)
+        ):
             message = f"nothing creates it again if the node {pod['spec']['nodeName']} is drained or lost"
             yield Finding.of(NO_CONTROLLER, ref_of(pod), message)

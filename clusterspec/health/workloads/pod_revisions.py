@@ -12,13 +12,13 @@ from clusterspec.kube.rollouts import RolloutStatus
 def outdated(snapshot: Snapshot, workload: Ref) -> set[Ref]:
     """Return the active pods with an older template, compared by revision or else by images."""
     pods = dict(snapshot.derived(Pods).alive(workload))
-    revisions = {ref: _revisions(snapshot, workload, ref) for ref in pods}
-    if all(own and wanted for own, wanted in revisions.values()):
-        return {ref for ref, (own, wanted) in revisions.items() if own != wanted}
-    wanted = _images(template(snapshot.get(workload)))
-    present = {ref for ref, pod in pods.items() if wanted <= _images(pod)}
+    revisions = {ref: _get_revisions(snapshot, workload, ref) for ref in pods}
+    if all(actual and expected for actual, expected in revisions.values()):
+        return {ref for ref, (actual, expected) in revisions.items() if actual != expected}
+    expected = _get_images(template(snapshot.get(workload)))
+    current_pods = {ref for ref, pod in pods.items() if expected <= _get_images(pod)}
     # A webhook may rewrite the images of all pods.
-    return set(pods) - present if present else set()
+    return set(pods) - current_pods if current_pods else set()
 
 
 def newest_first(snapshot: Snapshot, pods: list[Ref]) -> list[Ref]:
@@ -26,11 +26,11 @@ def newest_first(snapshot: Snapshot, pods: list[Ref]) -> list[Ref]:
     return sorted(pods, key=lambda ref: created(snapshot.get(ref)), reverse=True)
 
 
-def _revisions(snapshot: Snapshot, workload: Ref, pod: Ref) -> tuple[str, str]:
+def _get_revisions(snapshot: Snapshot, workload: Ref, pod: Ref) -> tuple[str, str]:
     """Return the pod's revision and the workload's desired revision; "" where unknown."""
     rollout = RolloutStatus(workload.kind, snapshot.get(workload))
     return rollout.revision_of(snapshot.get(pod), snapshot.get(owner(snapshot, pod) or pod)), rollout.revision
 
 
-def _images(pod: JsonObject) -> set[tuple[object, object]]:
+def _get_images(pod: JsonObject) -> set[tuple[object, object]]:
     return {(spec.get("name"), spec.get("image")) for spec in containers(pod)}

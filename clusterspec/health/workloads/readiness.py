@@ -34,24 +34,29 @@ def availability(api: Api) -> Availability:
         CannotObserve: a list of workloads or pods failed.
 
     """
-    taken = snapshots.take(api, *rollouts.KINDS, "Pod")
-    items = [item for ref, item in taken.objects.items() if ref.kind != "Pod" or is_alive(item)]
-    waiting = set(_waiting(Snapshot(items, taken.taken, taken.complete)))
+    raw_snapshot = snapshots.take(api, *rollouts.KINDS, "Pod")
+    items = [item for ref, item in raw_snapshot.objects.items() if ref.kind != "Pod" or is_alive(item)]
+    waiting = set(_find_unready_workloads(Snapshot(items, raw_snapshot.taken, raw_snapshot.complete)))
     if not waiting:
         return Availability(len(items))
     drop_termination_messages(items)
-    snapshot = of_objects([*items, *_warnings(api)], taken=taken.taken, complete=taken.complete)
-    found = snapshot.derived(by_object)
+    snapshot = of_objects(
+        [*items, *_list_warning_events(api)], taken=raw_snapshot.taken, complete=raw_snapshot.complete
+    )
+    findings_by_object = snapshot.derived(by_object)
     reasons = {
-        ref: [finding for finding in found.get(ref, ()) if finding.check == "workloads"] for ref in waiting
+        ref: [finding for finding in findings_by_object.get(ref, ()) if finding.check == "workloads"]
+        for ref in waiting
     }
-    held = {
-        ref: why for ref, why in reasons.items() if _must_be_ready(snapshot, ref) or any(map(_lasts, why))
+    unavailable = {
+        ref: workload_findings
+        for ref, workload_findings in reasons.items()
+        if _must_be_ready(snapshot, ref) or any(map(_is_persistent, workload_findings))
     }
-    return Availability(len(items), facts.unhealthy(snapshot, held))
+    return Availability(len(items), facts.unhealthy(snapshot, unavailable))
 
 
-def _waiting(snapshot: Snapshot) -> Iterator[Ref]:
+def _find_unready_workloads(snapshot: Snapshot) -> Iterator[Ref]:
     """Yield the workloads with a missing or unready pod. A standalone pod counts as a workload."""
     for ref, workload in snapshot.derived(Pods).workload.items():
         pod = snapshot.get(ref)
@@ -74,17 +79,17 @@ def _must_be_ready(snapshot: Snapshot, ref: Ref) -> bool:
     if ref.kind != "Pod":
         counted = counted_pods((ref.kind, ref.namespace, ref.name), item)
         return counted.ready < counted.desired
-    stays = part(item, "spec").get("restartPolicy", "Always") == "Always"
+    is_long_running = part(item, "spec").get("restartPolicy", "Always") == "Always"
     is_running = part(item, "status").get("phase") == "Running"
-    return stays and is_running and condition(item, "Ready").get("status") == "False"
+    return is_long_running and is_running and condition(item, "Ready").get("status") == "False"
 
 
-def _lasts(finding: Finding) -> bool:
+def _is_persistent(finding: Finding) -> bool:
     """Whether a finding indicates more than a pod that is still starting."""
     return kind_of_trouble(finding.reason) != "other" or not (finding.young or finding.warning)
 
 
-def _warnings(api: Api) -> list[JsonObject]:
+def _list_warning_events(api: Api) -> list[JsonObject]:
     try:
         events = api.list("the warnings", "/api/v1/events", fieldSelector="type=Warning")
     except CannotObserve:

@@ -43,16 +43,16 @@ def blocked(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     remediation = "Bring that node back, or let these pods run on another."
     if ref.kind == "DaemonSet":
         field, limit, nodes = _daemon_set_limit(snapshot, ref, [*pods.values()])
-        outdated = _outdated_daemon_pods(rollout, serving) if len(nodes) >= limit else 0
-        why = f"use up its {field} of {limit}"
+        outdated = _count_outdated_daemon_pods(rollout, serving) if len(nodes) >= limit else 0
+        explanation = f"use up its {field} of {limit}"
         remediation = f"Raise {field} above the number of nodes that may be offline: `{ref.kubectl('edit')}`"
     elif ref.kind == "StatefulSet" and not rollout.partition:
         nodes, outdated = _awaited_nodes(snapshot, pods), sum(map(rollout.is_outdated, serving))
-        why = "must be ready before it replaces another"
+        explanation = "must be ready before it replaces another"
     elif rollout.is_overdue:
         # Where a pod is not excused, its own finding says why.
         waiting = {name: pod for name, pod in pods.items() if absent_pods.is_excused(snapshot, name)}
-        nodes, why = _awaited_nodes(snapshot, waiting), "cannot start"
+        nodes, explanation = _awaited_nodes(snapshot, waiting), "cannot start"
         outdated = max(0, len(serving) - max(0, rollout.updated - len(waiting)))
     else:
         return
@@ -63,7 +63,7 @@ def blocked(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         ROLLOUT_BLOCKED,
         ref,
         f"its rollout is blocked, with {counted(outdated, 'pod')} still outdated: "
-        f"the pods for {listed([node.name for node in nodes])} (not Ready) {why}",
+        f"the pods for {listed([node.name for node in nodes])} (not Ready) {explanation}",
         *(
             Evidence(f"condition Ready of {node}", f"not True since {absent[node] or 'an unknown time'}")
             for node in nodes
@@ -94,14 +94,14 @@ def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) 
         alive = Counter(node_fit.node_of(pod) for pod in pods if is_alive(pod))
         return "maxSurge", surge, [node for node in absent if alive[node] > 1]
     # The controller counts a node without an available pod, also while the old one is still Terminating there.
-    own = {node_fit.node_of(pod) for pod in pods}
-    own.update(
+    target_nodes = {node_fit.node_of(pod) for pod in pods}
+    target_nodes.update(
         node for node in node_fit.selected(snapshot, spec) if node_fit.tolerates_all(snapshot.get(node), spec)
     )
-    return "maxUnavailable", rollout.max_unavailable, [node for node in absent if node in own]
+    return "maxUnavailable", rollout.max_unavailable, [node for node in absent if node in target_nodes]
 
 
-def _outdated_daemon_pods(rollout: RolloutStatus, serving: Sequence[JsonObject]) -> int:
+def _count_outdated_daemon_pods(rollout: RolloutStatus, serving: Sequence[JsonObject]) -> int:
     if not rollout.old:
         return 0
     if rollout.revision and all(map(rollout.revision_of, serving)):
@@ -114,7 +114,7 @@ def _awaited_nodes(snapshot: Snapshot, pods: Mapping[Ref, JsonObject]) -> list[R
     absent, nodes = snapshot.derived(_absent_nodes), set[Ref]()
     for ref, pod in pods.items():
         node = node_fit.node_of(pod)
-        places = [node] if node.name else node_fit.eligible(snapshot, ref.namespace, part(pod, "spec"))
-        if all(place in absent for place in places):
-            nodes.update(places)
+        candidates = [node] if node.name else node_fit.eligible(snapshot, ref.namespace, part(pod, "spec"))
+        if all(candidate in absent for candidate in candidates):
+            nodes.update(candidates)
     return sorted(nodes)

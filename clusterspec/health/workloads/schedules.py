@@ -34,7 +34,7 @@ _STARTS_COMPARED = 170
 _OFFSET_HOURS = (*range(-12, 15), -9.5, -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 8.75, 9.5, 10.5, 12.75, 13.75)
 _ALL_ZONES = tuple(timezone(timedelta(hours=hours)) for hours in sorted(_OFFSET_HOURS, key=abs))
 """Every UTC offset in use, starting with UTC."""
-_WITH_SUMMER_TIME = (
+_DST_ZONE_NAMES = (
     *("Africa/Cairo", "Africa/Casablanca", "Asia/Beirut", "Asia/Gaza", "Asia/Jerusalem", "Atlantic/Azores"),
     *("America/Adak", "America/Anchorage", "America/Chicago", "America/Denver", "America/Halifax"),
     *("America/Havana", "America/Los_Angeles", "America/Miquelon", "America/New_York", "America/Nuuk"),
@@ -82,9 +82,11 @@ def missed(
     deadline = snapshot.taken - timedelta(seconds=late_seconds)
     try:
         if zone:
-            due = _passed(expression, since, [ZoneInfo(zone)], starts, deadline)
+            due = _list_missed_starts(expression, since, [ZoneInfo(zone)], starts, deadline)
         else:
-            due = _passed_everywhere(expression, since, starts, deadline, last_was_due=last_was_due)
+            due = _list_starts_missed_in_all_zones(
+                expression, since, starts, deadline, last_was_due=last_was_due
+            )
     except (CronSimError, KeyError, OSError, OverflowError, ValueError):
         return None
     return due[0] if due else None
@@ -114,20 +116,20 @@ def longest_gap_seconds(snapshot: Snapshot, schedule: str) -> float:
     return max(((later - earlier).total_seconds() for earlier, later in pairwise(starts)), default=0)
 
 
-def _passed(
+def _list_missed_starts(
     expression: str, since: datetime, zones: Iterable[tzinfo], starts: int, deadline: datetime
 ) -> list[datetime]:
     """Return the next starts in each zone; none unless all of them are before the deadline."""
-    found: list[datetime] = []
+    missed_starts: list[datetime] = []
     for zone in zones:
         due = _starts_after(expression, since, zone, starts)
         if len(due) < starts or due[-1] >= deadline:
             return []
-        found += due
-    return found
+        missed_starts += due
+    return missed_starts
 
 
-def _passed_everywhere(
+def _list_starts_missed_in_all_zones(
     expression: str, since: datetime, starts: int, deadline: datetime, *, last_was_due: bool
 ) -> list[datetime]:
     def fits(zone: tzinfo) -> bool:
@@ -135,27 +137,27 @@ def _passed_everywhere(
 
     # No zone matches if the schedule has changed since the last start.
     fitting = [*filter(fits, _ALL_ZONES)] if last_was_due else []
-    due = _passed(expression, since, fitting or _ALL_ZONES, starts, deadline)
+    due = _list_missed_starts(expression, since, fitting or _ALL_ZONES, starts, deadline)
     if not due:
         return []
     # Where the clocks change meanwhile, a start comes an hour later or not at all.
     until = max(due) + timedelta(days=1)
     changing = [
-        place
-        for place in _places()
-        if since.astimezone(place).utcoffset() != until.astimezone(place).utcoffset()
-        and (not fitting or fits(place))
+        dst_zone
+        for dst_zone in _load_dst_zones()
+        if since.astimezone(dst_zone).utcoffset() != until.astimezone(dst_zone).utcoffset()
+        and (not fitting or fits(dst_zone))
     ]
-    return due if not changing or _passed(expression, since, changing, starts, deadline) else []
+    return due if not changing or _list_missed_starts(expression, since, changing, starts, deadline) else []
 
 
 @cache
-def _places() -> list[ZoneInfo]:
-    known: list[ZoneInfo] = []
-    for name in _WITH_SUMMER_TIME:
+def _load_dst_zones() -> list[ZoneInfo]:
+    zones: list[ZoneInfo] = []
+    for name in _DST_ZONE_NAMES:
         with suppress(ZoneInfoNotFoundError):
-            known.append(ZoneInfo(name))
-    return known
+            zones.append(ZoneInfo(name))
+    return zones
 
 
 def _starts_after(expression: str, since: datetime, zone: tzinfo, count: int) -> list[datetime]:
@@ -163,17 +165,17 @@ def _starts_after(expression: str, since: datetime, zone: tzinfo, count: int) ->
     if interval := _INTERVAL.fullmatch(expression):
         seconds = max(1, durations.seconds(interval[1]))
         return [since.astimezone(UTC) + timedelta(seconds=seconds * (number + 1)) for number in range(count)]
-    cron = _without_hashes(_MACROS.get(expression.removesuffix("-random"), expression).replace("?", "*"))
+    cron = _replace_hash_fields(_MACROS.get(expression.removesuffix("-random"), expression).replace("?", "*"))
     # Without a seconds field, CronSim catches up on a start skipped by DST. Debian's cron does so; Go's does not.
     with_seconds = f"0 {cron}" if len(cron.split()) == _FIELDS_WITHOUT_SECONDS else cron
-    existing = filter(_exists, CronSim(with_seconds, since.astimezone(zone)))
+    existing = filter(_is_valid_local_time, CronSim(with_seconds, since.astimezone(zone)))
     return [start.astimezone(UTC) for start in islice(existing, count)]
 
 
-def _exists(local: datetime) -> bool:
+def _is_valid_local_time(local: datetime) -> bool:
     return local.astimezone(UTC).astimezone(local.tzinfo).time() == local.time()
 
 
-def _without_hashes(cron: str) -> str:
+def _replace_hash_fields(cron: str) -> str:
     """Replace each H field with 1. The controller picks the real value, but the period is the same."""
     return " ".join("1" if field == "H" else field for field in cron.split())

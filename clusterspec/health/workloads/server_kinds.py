@@ -11,7 +11,7 @@ from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import parts
 
-_FRAMES = 8
+_MAX_STACK_FRAMES = 8
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,5 +62,7 @@ KINDS = (
 
 def refusing(log: str, error: str) -> ServerKind | None:
     """Return the server type named in an error or its stack trace. Other lines may concern other servers."""
-    frames = [text for text in log.rpartition(error)[2].splitlines()[1:_FRAMES] if text[:1].isspace()]
+    frames = [
+        text for text in log.rpartition(error)[2].splitlines()[1:_MAX_STACK_FRAMES] if text[:1].isspace()
+    ]
     return next((kind for text in (error, *frames) for kind in KINDS if re.search(kind.words, text)), None)
