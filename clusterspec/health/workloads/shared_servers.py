@@ -1,4 +1,4 @@
-"""Many workloads that fail with the same refusal have one cause. Their server is named only on positive evidence."""
+"""Group workloads that fail with the same server error. The server is named only if evidence shows it."""
 
 from __future__ import annotations
 
@@ -26,23 +26,23 @@ from clusterspec.jsonobjects import part
 
 CLIENTS_REFUSED = Rule(
     "ClientsRefused",
-    summary="Three or more workloads fail with the same refusal. Their server is named only if something points to it.",
+    summary="Three or more workloads fail with the same server error. The server is named only if evidence identifies it.",
     remediation="",
-    failing="Three Deployments crash with `Too many connections` of the database that their settings name.",
-    harmless="Their Service is named in the settings of three Deployments that work.",
+    failing="Three Deployments crash with `Too many connections` from their configured database.",
+    harmless="Three healthy Deployments are configured to use the same Service.",
     check="workloads",
     needs=("Pod", "Service", LOGS),
 )
 
 _LEAST_CLIENTS = 3
-"""Two are often the parts of one application, with one wrong setting."""
+"""Two failing clients are often parts of one application that share a wrong setting."""
 # Too many connections; sorry, too many clients already; max number of clients reached
 _OF_CONNECTIONS = re.compile(r"(?i)connection|clients")
 _REMEDIATIONS = {
     CREDENTIALS_REFUSED: "Compare the accounts of {} with the credentials that its clients have.",
     RESOURCE_EXHAUSTED: "Find what uses up the connections of {}, or raise its limit.",
 }
-"""Only refusals that the server itself sends. A failed connection may be lost anywhere on the way."""
+"""Covers only errors that the server itself sends. A connection can fail anywhere along the path."""
 # connection to server at "db" (10.43.0.7), port 5432 failed    mysql://db.example.org:3306: …
 _ADDRESS = re.compile(
     r"(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])|(?<=server at \")[\w.-]+|(?<=//)[a-z][\w.-]+(?=:\d+: )"
@@ -52,7 +52,7 @@ _VARYING = re.compile(r"'[^']*'|\"[^\"]*\"|\d+")
 
 @dataclass(frozen=True, slots=True)
 class _Client:
-    """A workload whose log ends with a refusal. error: that line."""
+    """A workload whose log ends with a rejection by a server. `error` is that log line."""
 
     log: ContainerLog
     refusal: Rule
@@ -61,7 +61,7 @@ class _Client:
 
     @property
     def hosts(self) -> list[str]:
-        """Those in the refusal itself. Another error of its log may be about any server."""
+        """The hosts named in the rejection. Other errors in the log may concern other servers."""
         # Access denied for user 'shop'@'10.42.0.7'
         found = (*self._hosts_in(self.error), *_ADDRESS.findall(self.error.partition("'@'")[0]))
         own = part(self.log.snapshot.get(self.log.pod), "status").get("podIP")
@@ -86,7 +86,7 @@ class _Client:
         } - {self.log.workload}
 
     def server(self) -> Ref | None:
-        """Return the workload that has refused it: by the error's address, or by its driver and a second fact."""
+        """Identify the rejecting workload from the error's address, or from the driver plus other evidence."""
         if hosts := self.hosts:
             return _only(self._servers(self._services(hosts), None))
         if not self.kind:
@@ -108,13 +108,13 @@ class _Client:
         )
 
     def suspect(self) -> Ref | None:
-        """Return the only server of its namespace that fits its driver. It may as well use one outside."""
+        """Return the namespace's only server that matches the driver. The real server may be external."""
         local = self.log.snapshot.of("Service", self.log.pod.namespace)
         return _only(self._servers(local, self.kind)) if self.kind and not self.hosts else None
 
     @property
     def likeness(self) -> tuple[object, ...]:
-        """What is equal among the clients of one unknown server."""
+        """A grouping key that is equal for all clients of the same unidentified server."""
         words = self.kind or _VARYING.sub("", self.error)
         return self.log.pod.namespace, self.refusal, words, *self.hosts[:1]
 
@@ -124,7 +124,7 @@ def _only(servers: set[Ref]) -> Ref | None:
 
 
 def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield the findings of all workloads, those of refused clients with their one cause, and that cause."""
+    """Yield a finding per shared server, then all findings, with rejected clients linked to their server."""
     failing = {
         pod: finding.object
         for finding in found
@@ -141,7 +141,7 @@ def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
     causes = [
         _of_server(server, group) for (server, _), group in named.items() if len(group) >= _LEAST_CLIENTS
     ]
-    # An object has one finding of a reason, so a namespace gets that of its largest group.
+    # An object has only one finding per reason, so each namespace reports its largest group.
     unknown = (group for group in sorted(alike.values(), key=len) if len(group) >= _LEAST_CLIENTS)
     causes += {cause.object: cause for cause in map(_of_unknown_server, unknown)}.values()
     yield from causes

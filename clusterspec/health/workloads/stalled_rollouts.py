@@ -1,4 +1,4 @@
-"""What stops the next rollout or drain: old pods that stay, paused or idle workloads, strict budgets."""
+"""Find unfinished rollouts, paused or scaled-down workloads, and overly strict PodDisruptionBudgets."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from clusterspec.text import counted
 
 PAUSED = Rule(
     "Paused",
-    summary="Somebody has paused an object by hand, and has not resumed it.",
-    remediation="Resume it; if it is meant, set spec.paused in its manifest.",
+    summary="An object was paused manually and has not been resumed.",
+    remediation="Resume it. If the pause is intended, set spec.paused in its manifest.",
     failing="`kubectl rollout pause` has set `spec.paused` of a Deployment.",
     harmless="Its manifest has `paused: true`.",
     check="conditions",
@@ -29,15 +29,15 @@ ROLLOUT_UNFINISHED = Rule(
     summary="A workload keeps pods of an earlier version.",
     remediation="Find out why its new pods do not replace the old ones.",
     failing="One of the two pods of a Deployment has its latest version.",
-    harmless="The only old pod of a DaemonSet is on a node that may be away, and is.",
+    harmless="A DaemonSet's only old pod is on an optional node that is offline.",
     check="rollouts",
     needs=("Deployment", "StatefulSet", "DaemonSet"),
 )
 SCALED_TO_ZERO = Rule(
     "ScaledToZero",
     summary=(
-        "A workload is scaled to 0. It counts only where something needs its pods. "
-        "It does not count if an autoscaler, a starter on demand or its operator means it."
+        "A workload is scaled to 0. It is reported only when something needs its pods. "
+        "It is not reported if an autoscaler, an on-demand starter or its operator scaled it down."
     ),
     remediation="Scale it up, or list it in cluster.idle_workloads if it is meant to be idle.",
     failing="A database has zero replicas, and its client crashes.",
@@ -47,7 +47,7 @@ SCALED_TO_ZERO = Rule(
 
 
 def rollouts_of(snapshot: Snapshot) -> dict[Ref, Rollout]:
-    """Return the state of each workload, without those of scenarios."""
+    """Return the rollout state of every workload that was not created by a scenario."""
     return {
         ref: rollout_of(kind, workload)
         for kind in ROLLOUT_UNFINISHED.needs
@@ -57,7 +57,7 @@ def rollouts_of(snapshot: Snapshot) -> dict[Ref, Rollout]:
 
 
 def unfinished(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the workloads with pods of an earlier version. A node that is away gets its new pod when it is back."""
+    """Report workloads that still have outdated pods, except DaemonSet pods on offline optional nodes."""
     for ref, rollout in rollouts_of(snapshot).items():
         pods = snapshot.derived(Pods).of.get(ref, ()) if rollout.old and ref.kind == "DaemonSet" else ()
         homes = {_node_of(snapshot, pod) for pod in pods}
@@ -72,7 +72,7 @@ def unfinished(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _node_of(snapshot: Snapshot, ref: Ref) -> str:
-    """The pod of a DaemonSet names its node by an affinity until it is scheduled."""
+    """Return a DaemonSet pod's node, which appears only in its node affinity until it is scheduled."""
     spec = part(snapshot.get(ref), "spec")
     required = part(spec, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
     fields = (field for term in parts(required, "nodeSelectorTerms") for field in parts(term, "matchFields"))
@@ -80,20 +80,20 @@ def _node_of(snapshot: Snapshot, ref: Ref) -> str:
 
 
 def paused(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the Deployments that ignore new versions, whoever has paused them."""
+    """Report paused Deployments, regardless of who paused them."""
     for ref, rollout in rollouts_of(snapshot).items():
         if rollout.paused:
-            remediation = f"If that is not meant: `{ref.kubectl('rollout resume')}`"
+            remediation = f"If this is unintended: `{ref.kubectl('rollout resume')}`"
             yield Finding.of(
-                PAUSED, ref, "it is paused, so no change of it takes effect", remediation=remediation
+                PAUSED, ref, "it is paused, so changes are not rolled out", remediation=remediation
             )
 
 
 def without_replicas(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the Deployments and StatefulSets that are scaled to 0, unless their owner or an autoscaler means that."""
+    """Report Deployments and StatefulSets that are unintentionally scaled to 0."""
     for ref, rollout in rollouts_of(snapshot).items():
         if rollout.idle and not zero_is_meant(snapshot, ref):
-            remediation = "Give it replicas; if none are meant, name it in cluster.idle_workloads."
+            remediation = "Scale it up, or add it to cluster.idle_workloads if zero replicas are intended."
             yield Finding.of(SCALED_TO_ZERO, ref, "it is scaled to 0", remediation=remediation)
 
 
@@ -102,6 +102,6 @@ def strict_budgets(snapshot: Snapshot) -> Iterator[Finding]:
     for ref, item in snapshot.of("PodDisruptionBudget").items():
         if (budget := budget_of(item)).blocks and not is_lifted_for_a_drain(snapshot, ref):
             message = (
-                f"it wants {budget.needed} of {budget.pods} pods healthy, so their nodes cannot be drained"
+                f"it requires {budget.needed} of {budget.pods} pods healthy, so their nodes cannot be drained"
             )
             yield Finding.of(BLOCKS_EVICTION, ref, message)
