@@ -26,7 +26,8 @@ from clusterspec.jsonobjects import part
 
 CLIENTS_REFUSED = Rule(
     "ClientsRefused",
-    summary="Three or more workloads fail with the same server error. The server is named only if evidence identifies it.",
+    summary="Three or more workloads fail with the same server error. The server is named only if evidence "
+    "identifies it.",
     remediation="",
     failing="Three Deployments crash with `Too many connections` from their configured database.",
     harmless="Three healthy Deployments are configured to use the same Service.",
@@ -34,10 +35,10 @@ CLIENTS_REFUSED = Rule(
     needs=("Pod", "Service", LOGS),
 )
 
-_LEAST_CLIENTS = 3
+_MIN_CLIENTS = 3
 """Two failing clients are often parts of one application that share a wrong setting."""
 # Too many connections; sorry, too many clients already; max number of clients reached
-_OF_CONNECTIONS = re.compile(r"(?i)connection|clients")
+_CONNECTION_LIMIT = re.compile(r"(?i)connection|clients")
 _REMEDIATIONS = {
     CREDENTIALS_REFUSED: "Compare the accounts of {} with the credentials that its clients have.",
     RESOURCE_EXHAUSTED: "Find what uses up the connections of {}, or raise its limit.",
@@ -63,17 +64,17 @@ class _Client:
     def hosts(self) -> list[str]:
         """The hosts named in the rejection. Other errors in the log may concern other servers."""
         # Access denied for user 'shop'@'10.42.0.7'
-        found = (*self._hosts_in(self.error), *_ADDRESS.findall(self.error.partition("'@'")[0]))
-        own = part(self.log.snapshot.get(self.log.pod), "status").get("podIP")
-        return [host for host in found if host != own]
+        named_hosts = (*self._hosts_in(self.error), *_ADDRESS.findall(self.error.partition("'@'")[0]))
+        pod_ip = part(self.log.snapshot.get(self.log.pod), "status").get("podIP")
+        return [host for host in named_hosts if host != pod_ip]
 
     def _hosts_in(self, text: str) -> list[str]:
         local = {service.name for service in self.log.snapshot.of("Service", self.log.pod.namespace)}
         return [host for host, _ in addresses(text, local)]
 
     def _services(self, hosts: Iterable[str]) -> list[Ref]:
-        named = (service_named(self.log.snapshot, host, self.log.pod.namespace) for host in hosts)
-        return [service for service in named if service]
+        services = (service_named(self.log.snapshot, host, self.log.pod.namespace) for host in hosts)
+        return [service for service in services if service]
 
     def _servers(self, services: Iterable[Ref], kind: ServerKind | None) -> set[Ref]:
         snapshot = self.log.snapshot
@@ -88,20 +89,20 @@ class _Client:
     def server(self) -> Ref | None:
         """Identify the rejecting workload from the error's address, or from the driver plus other evidence."""
         if hosts := self.hosts:
-            return _only(self._servers(self._services(hosts), None))
+            return _get_single(self._servers(self._services(hosts), None))
         if not self.kind:
             return None
         in_errors = self._servers(self._services(self._hosts_in(self.log.last_errors())), self.kind)
         called = self._servers(self.log.called(), self.kind)
-        if server := _only(in_errors) or _only(called):
+        if server := _get_single(in_errors) or _get_single(called):
             return server
         fitting = called or self._servers(self.log.snapshot.of("Service"), self.kind)
-        return _only({server for server in fitting if self._is_logged_by(server)})
+        return _get_single({server for server in fitting if self._is_logged_by(server)})
 
     def _is_logged_by(self, server: Ref) -> bool:
         snapshot = self.log.snapshot
         return any(
-            _refusal(text) is self.refusal
+            _classify_rejection(text) is self.refusal
             for log in snapshot.logs
             if not log.previous and snapshot.derived(Pods).top(log.pod) == server
             for text in f"{log.text}\n{log.errors}".splitlines()
@@ -110,69 +111,71 @@ class _Client:
     def suspect(self) -> Ref | None:
         """Return the namespace's only server that matches the driver. The real server may be external."""
         local = self.log.snapshot.of("Service", self.log.pod.namespace)
-        return _only(self._servers(local, self.kind)) if self.kind and not self.hosts else None
+        return _get_single(self._servers(local, self.kind)) if self.kind and not self.hosts else None
 
     @property
     def likeness(self) -> tuple[object, ...]:
         """A grouping key that is equal for all clients of the same unidentified server."""
-        words = self.kind or _VARYING.sub("", self.error)
-        return self.log.pod.namespace, self.refusal, words, *self.hosts[:1]
+        signature = self.kind or _VARYING.sub("", self.error)
+        return self.log.pod.namespace, self.refusal, signature, *self.hosts[:1]
 
 
-def _only(servers: set[Ref]) -> Ref | None:
+def _get_single(servers: set[Ref]) -> Ref | None:
     return next(iter(servers)) if len(servers) == 1 else None
 
 
-def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
+def folded(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield a finding per shared server, then all findings, with rejected clients linked to their server."""
     failing = {
         pod: finding.object
-        for finding in found
+        for finding in findings
         if not finding.young and log_quotes(finding)
         for pod in finding.related
         if pod.kind == "Pod"
     }
-    clients = {client.log.workload: client for client in _clients(snapshot, failing)}
-    named = defaultdict[tuple[Ref, Rule], list[_Client]](list)
-    alike = defaultdict[object, list[_Client]](list)
+    clients = {client.log.workload: client for client in _find_rejected_clients(snapshot, failing)}
+    by_server = defaultdict[tuple[Ref, Rule], list[_Client]](list)
+    by_likeness = defaultdict[object, list[_Client]](list)
     for client in clients.values():
         server = client.server()
-        (named[server, client.refusal] if server else alike[client.likeness]).append(client)
+        (by_server[server, client.refusal] if server else by_likeness[client.likeness]).append(client)
     causes = [
-        _of_server(server, group) for (server, _), group in named.items() if len(group) >= _LEAST_CLIENTS
+        _report_known_server(server, group)
+        for (server, _), group in by_server.items()
+        if len(group) >= _MIN_CLIENTS
     ]
     # An object has only one finding per reason, so each namespace reports its largest group.
-    unknown = (group for group in sorted(alike.values(), key=len) if len(group) >= _LEAST_CLIENTS)
-    causes += {cause.object: cause for cause in map(_of_unknown_server, unknown)}.values()
+    unknown = (group for group in sorted(by_likeness.values(), key=len) if len(group) >= _MIN_CLIENTS)
+    causes += {cause.object: cause for cause in map(_report_unknown_server, unknown)}.values()
     yield from causes
     cause_of = {workload: cause.object for cause in causes for workload in cause.related}
-    for finding in found:
+    for finding in findings:
         cause = cause_of.get(finding.object) if any(pod in failing for pod in finding.related) else None
         yield replace(finding, because=(*finding.because, cause)) if cause else finding
 
 
-def _clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Iterator[_Client]:
+def _find_rejected_clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Iterator[_Client]:
     for pod, workload in failing.items():
         for status in statuses(snapshot.get(pod)):
             present = ContainerLog(snapshot, workload, pod, status["name"], snapshot.log(pod, status["name"]))
             for log in (present, last_words(snapshot, workload, pod, status)):
                 error = crashes.telling_text(log.text)
-                if refusal := _refusal(error):
+                if refusal := _classify_rejection(error):
                     yield _Client(log, refusal, error, server_kinds.refusing(log.text, error))
 
 
-def _refusal(text: str) -> Rule | None:
+def _classify_rejection(text: str) -> Rule | None:
     rule = crashes.mechanism_of(text)
-    own_limit = rule is RESOURCE_EXHAUSTED and not _OF_CONNECTIONS.search(text)
+    own_limit = rule is RESOURCE_EXHAUSTED and not _CONNECTION_LIMIT.search(text)
     return rule if rule in _REMEDIATIONS and not own_limit else None
 
 
-def _of_server(server: Ref, clients: Sequence[_Client]) -> Finding:
+def _report_known_server(server: Ref, clients: Sequence[_Client]) -> Finding:
     remediation = _REMEDIATIONS[clients[0].refusal].format("this server")
-    return _finding(server, f"it refuses {len(clients)} workloads, which fail", remediation, clients)
+    return _build_finding(server, f"it refuses {len(clients)} workloads, which fail", remediation, clients)
 
 
-def _of_unknown_server(clients: Sequence[_Client]) -> Finding:
+def _report_unknown_server(clients: Sequence[_Client]) -> Finding:
     first = clients[0]
     if first.hosts:
         server = first.hosts[0]
@@ -184,10 +187,10 @@ def _of_unknown_server(clients: Sequence[_Client]) -> Finding:
         remediation = _REMEDIATIONS[first.refusal].format(server)
     else:
         remediation = f"Find out which server they use: `{first.log.workload.kubectl('describe')}`"
-    return _finding(Ref("Namespace", "", first.log.pod.namespace), message, remediation, clients)
+    return _build_finding(Ref("Namespace", "", first.log.pod.namespace), message, remediation, clients)
 
 
-def _finding(subject: Ref, message: str, remediation: str, clients: Sequence[_Client]) -> Finding:
+def _build_finding(subject: Ref, message: str, remediation: str, clients: Sequence[_Client]) -> Finding:
     log, workloads = clients[0].log, [client.log.workload for client in clients]
     return Finding.of(
         CLIENTS_REFUSED,

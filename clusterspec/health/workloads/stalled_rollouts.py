@@ -60,8 +60,8 @@ def unfinished(snapshot: Snapshot) -> Iterator[Finding]:
     """Report workloads that still have outdated pods, except DaemonSet pods on offline optional nodes."""
     for ref, rollout in rollouts_of(snapshot).items():
         pods = snapshot.derived(Pods).of.get(ref, ()) if rollout.old and ref.kind == "DaemonSet" else ()
-        homes = {_node_of(snapshot, pod) for pod in pods}
-        if rollout.old > sum(is_away(snapshot, node) for node in homes):
+        node_names = {_get_target_node(snapshot, pod) for pod in pods}
+        if rollout.old > sum(is_away(snapshot, node) for node in node_names):
             yield Finding.of(
                 ROLLOUT_UNFINISHED,
                 ref,
@@ -71,7 +71,7 @@ def unfinished(snapshot: Snapshot) -> Iterator[Finding]:
             )
 
 
-def _node_of(snapshot: Snapshot, ref: Ref) -> str:
+def _get_target_node(snapshot: Snapshot, ref: Ref) -> str:
     """Return a DaemonSet pod's node, which appears only in its node affinity until it is scheduled."""
     spec = part(snapshot.get(ref), "spec")
     required = part(spec, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
