@@ -1,1 +1,1 @@
-"""Follows a failure from what the scenario asked for: hop by hop through the network, then from object to object."""
+"""Trace a failed scenario to its cause: hop by hop through the network, then through cluster objects."""

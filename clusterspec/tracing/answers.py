@@ -1,4 +1,4 @@
-"""Who gives a website's error although all its objects are healthy: its pod, or its route."""
+"""Determine whether the pod or the route causes a website's error when all objects look healthy."""
 
 from __future__ import annotations
 
@@ -25,20 +25,20 @@ from clusterspec.probes.web.http import Response
 from clusterspec.tracing.hops import Trace
 
 Ask = Callable[[str, str, int, str], Response | NetworkFailure]
-"""Requests a URL from a node, at an address and a port."""
+"""A function (node, address, port, url) that sends a request from a node."""
 _OF_THE_CLASS = (NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS, CLASS_NOT_SERVED)
 _QUOTED_CHARACTERS = 4000
 
 
 def finding(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | None:
-    """Repeat a request at a ready pod, and compare the answers. Raises CannotObserve or LookupError."""
+    """Repeat a request directly at a ready pod and compare responses. Raises CannotObserve or LookupError."""
     parts = urlsplit(trace.url or url)
     pod, address, port = health.backends(snapshot, parts.geturl())[0]
     route = routes(snapshot, parts.hostname or "")[0]
     node = snapshot.get(pod)["spec"]["nodeName"]
     protocol = "plain HTTP"
     answer = ask(node, address, port, parts._replace(scheme="http").geturl())
-    # A server of TLS closes the connection, or answers 400.
+    # A TLS server closes a plain HTTP connection, or returns 400.
     if not isinstance(answer, Response) or answer.status == HTTPStatus.BAD_REQUEST:
         by_https = ask(node, address, port, parts._replace(scheme="https").geturl())
         if isinstance(by_https, Response):
@@ -50,7 +50,7 @@ def finding(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | N
 
 
 def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
-    """Return why the routes of an unpublished name have no address, from which its record would be made."""
+    """Return the IngressClass findings that leave a host's routes without an address, and so without DNS."""
     return [
         replace(finding, suspect=False)
         for route in routes(snapshot, host)
@@ -61,7 +61,7 @@ def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
 
 
 def of_pod(snapshot: Snapshot, pod: Ref, message: str, *evidence: str, rule: Rule = ERROR_ANSWER) -> Finding:
-    """Return the finding of a workload whose ready pod gives the wrong answer itself, with the error that it logs."""
+    """Build the finding for a workload whose ready pod returns the error, quoting the pod's log."""
     logged = errors.last_logged(snapshot, pod)
     advice = f"Read its log: `{pod.kubectl('logs')}`" if rule is ERROR_ANSWER else None
     quotes = (*evidence, *(logged.evidence if logged else ()))
@@ -72,10 +72,10 @@ def _blame_pod(snapshot: Snapshot, pod: Ref, answer: Response | NetworkFailure, 
     message = f"its ready pod itself {_describe_response(answer)}"
     logged = errors.last_logged(snapshot, pod)
     if logged and not logged.suspect:
-        # The failed request is the second fact beside the log.
+        # The failed request confirms the error in the log.
         evidence = (*logged.evidence, direct)
         return replace(logged, message=f"{message}; {logged.message}", evidence=evidence, level="problem")
-    # Any program answers 404 to what was meant for another one.
+    # A 404 may only mean that the request was routed to the wrong application.
     doubtful = not isinstance(answer, Response) or answer.status == HTTPStatus.NOT_FOUND
     return replace(of_pod(snapshot, pod, message, direct), suspect=doubtful)
 
@@ -85,7 +85,7 @@ def _describe_response(answer: Response | NetworkFailure) -> str:
         return f"does not answer: {answer}"
     if answer.status < HTTPStatus.BAD_REQUEST:
         return f"redirects in a loop, to {answer.headers.get('location', '').partition('?')[0]}"
-    # It may be plain text, and the texts of two elements must not run together.
+    # The body may be plain text. Add spaces so that the text of adjacent elements stays separate.
     page = line(written(f"<html>{answer.text[:_QUOTED_CHARACTERS].replace('<', ' <')}", "html"))
     return f"answers HTTP {answer.status}: {page}" if page else f"answers HTTP {answer.status}"
 
@@ -104,7 +104,7 @@ def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence)
     return Finding.of(
         ERROR_ANSWER,
         route,
-        f"its pod serves the request, and its controller answers {trace.hops[-1].note}",
+        f"its pod serves the request, but its controller returns {trace.hops[-1].note}",
         direct,
         Evidence(f"settings of {route}", "; ".join(settings)),
         remediation="Check its paths and annotations, and read the log of the ingress controller.",

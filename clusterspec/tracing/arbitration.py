@@ -4,7 +4,7 @@
 2. A finding of an object stays. A known issue of the same object gives it its name and its remediation.
 3. A broken hop stays only if no known issue explains it.
 4. A known issue that is only a suspect is named if there is nothing else.
-5. What the step itself blames follows the suspects, unless something is confirmed or the failure is a consequence.
+5. The cause that the step itself declares follows the suspects, unless something is confirmed or the failure is a consequence.
 
 An overloaded lab host excludes all of these: its timeouts look like many known issues.
 """
@@ -31,9 +31,10 @@ _KINDS_OF_ONE_WEBSITE = ("Ingress", "Certificate")
 
 
 def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None = None) -> Scenario:
-    """Return a red scenario with its causes: those that were traced or handed over, and known issues.
+    """Return a failed scenario with its causes: traced findings, the step's findings and known issues.
 
-    Without any, it may be a consequence of a known issue. settings: the keys of the inventory with their values.
+    A scenario without a cause of its own may be marked as a consequence of a known issue. settings: the inventory's
+    keys and values.
     """
     if any(cause.reason == HOST_OVERLOADED.reason for cause in scenario.diagnosis):
         return replace(scenario, causes=(HOST_OVERLOADED.reason,), root=HOST_OVERLOADED.reason)
@@ -62,7 +63,7 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
 
 
 def failed_by(scenario: Scenario) -> tuple[Finding, ...]:
-    """Return the findings with which a step failed: those of its error or its wait, or else those that it recorded."""
+    """Return the findings that failed a step: from its error or wait, or else from its observations."""
     for step in (step for step in scenario.steps if step.error):
         recorded = facts.facts([observation.fact for observation in step.observations], Finding)
         # A warning that was only recorded has not failed the step.
@@ -76,7 +77,7 @@ def failed_by(scenario: Scenario) -> tuple[Finding, ...]:
 def decide(
     traced: Sequence[Finding], issues: Sequence[Finding], settings: Mapping[str, str]
 ) -> list[Finding]:
-    """Return the causes that remain of those that were traced and of the known issues that match."""
+    """Merge traced findings with matching known issues, by the rules in the module docstring."""
     hidden = [filled(pattern, settings) for issue in issues for pattern in discover()[issue.slug].hides]
     symptoms = [cause for cause in traced if cause.shallow or cause.object.is_among(hidden)]
     issue_of = {issue.object: issue for issue in issues}
@@ -100,12 +101,12 @@ def decide(
 
 
 def _is_remote_suspect(cause: Finding) -> bool:
-    """It lies some way behind what failed, and no host is down because of it."""
+    """Whether a suspect is only indirectly related to the failure and takes no host down."""
     return cause.suspect and len(cause.path) > 1 and not cause.affects
 
 
 def _supersedes(finding: Finding, issue: Finding) -> bool:
-    """The walk has ended at the object of a known issue, or has found a confirmed cause behind it."""
+    """Whether tracing ended at a known issue's object, or found a confirmed cause behind that object."""
     return finding.object == issue.object or (not finding.suspect and finding.passes(issue.object))
 
 
@@ -149,14 +150,14 @@ def _is_of_one_website(issue: Finding) -> bool:
 
 
 def _is_stray_error(symptom: Finding, symptoms: Sequence[Finding], first_issue: Finding) -> bool:
-    """Where several hosts answer with errors, each may have a reason of its own, unless the issue is of that host."""
+    """Whether an HTTP error may be unrelated: several hosts fail, and the issue is not about this host."""
     several = sum(other.rule is ERROR_ANSWER for other in symptoms) > 1
     own = {first_issue.object.name, *first_issue.hosts}
     return symptom.rule is ERROR_ANSWER and several and own.isdisjoint(symptom.affects)
 
 
 def _with_own_hosts(issue: Finding, findings: Sequence[Finding]) -> Finding:
-    """A bad certificate takes its website down, also where the walk has gone on to why it is not replaced."""
+    """Mark the hosts of a Certificate issue as down, even if tracing continued to a deeper cause."""
     down = [host for host in issue.hosts if any(host in finding.affects for finding in findings)]
     is_down = down and issue.object.kind == "Certificate"
     return replace(issue, affects=tuple(down), symptom="tls") if is_down else issue
@@ -175,7 +176,7 @@ def _with_symptoms(issue: Finding, symptoms: Sequence[Finding]) -> Finding:
 
 
 def _is_of_another_website(issue: Finding, scenario: Scenario) -> bool:
-    """Whether an issue was found among all certificates, and the step has failed only at other hosts of its domain."""
+    """Whether a Certificate issue concerns a different host from those on which the step failed."""
     if issue.object.kind != "Certificate" or discover()[issue.slug].host != EACH:
         return False
     (host,) = issue.hosts
@@ -185,7 +186,7 @@ def _is_of_another_website(issue: Finding, scenario: Scenario) -> bool:
 
 
 def _violations(scenario: Scenario, slugs: Sequence[str]) -> list[Cause]:
-    """Return one cause for all the places in the repository that violate the scenario's decision."""
+    """Return one cause for all violations of the scenario's repository check."""
     violations = [found for found in scenario.findings if found.level == "violation" and not found.waived]
     if not violations:
         return []
@@ -198,7 +199,7 @@ def _violations(scenario: Scenario, slugs: Sequence[str]) -> list[Cause]:
 
 
 def _cannot_be_named_again(scenario: Scenario) -> bool:
-    """A saved run may lack typed facts, or have a cause that no known issue recognises any more."""
+    """Whether a saved run must keep its causes, because it lacks typed facts or names a retired issue."""
     retired = any(slug not in discover() or discover()[slug].matches is never for slug in scenario.causes)
     observations = [*scenario.observations, *(seen for step in scenario.steps for seen in step.observations)]
     has_facts = any(source.fact is not None for source in (*scenario.steps, *observations))

@@ -1,7 +1,6 @@
-"""What a red scenario asked for, and did not get: hosts, names, logins and objects.
+"""Extract the hosts, DNS names, logins and objects that a failed step was checking.
 
-They are read from the words of the step that failed and from the values that failed it, so that a user's own steps need
-declare nothing.
+They are inferred from the step's text and observed values, so custom steps need not declare anything.
 """
 
 from __future__ import annotations
@@ -29,9 +28,9 @@ from clusterspec.reports.model import Observation, Scenario, Step
 
 Asked = Literal["page", "certificate", "name"]
 OURS = "clusterspec-"
-"""A part of the names of all that scenarios make."""
+"""Substring in the name of every object that a scenario creates."""
 MOST = 20
-"""Of hosts, and of objects."""
+"""Maximum number of hosts, and of objects, to trace."""
 THE_PROVIDER = "the identity provider"
 _URL = re.compile(r"https?://[\w.-]+(?::\d+)?(?:/[^\s\"'“”,;()?#]*)?")  # https://wiki.example.org:8443/health
 _HOST = re.compile(r"(?<![\w.-])(?:[a-z0-9-]+\.)+[a-z]{2,}(?![\w-])")  # wiki.example.org
@@ -46,7 +45,7 @@ _ASKED: Mapping[Asked, re.Pattern[str]] = {
     "name": re.compile(r'"probes\.dns\.|\bresolves?\b'),
     "page": re.compile(r'"probes\.(outcomes|http|sessions|exposure|web\.|oidc\.|browser\.)|https?://'),
 }
-"""By the stored types of a step's facts ("probes.dns.Answer"), or by its words ("the name resolves")."""
+"""Patterns for a step's stored fact types ("probes.dns.Answer") or its text ("the name resolves")."""
 _KINDS = {
     "ApiService": "APIService",
     "Budget": "PodDisruptionBudget",
@@ -54,14 +53,17 @@ _KINDS = {
     "Claim": "PersistentVolumeClaim",
     "Volume": "PersistentVolume",
 }
-"""Types of probes that are not called as their kind."""
+"""Probe classes whose names differ from their Kubernetes kind."""
 _DEEPEST_NESTING = 4
 _MOST_CHARACTERS = 20_000
 
 
 @dataclass(frozen=True, slots=True)
 class Failure:
-    """A step that failed. value: what failed its wait; None for an assertion. settings: the inventory's keys."""
+    """A failed step.
+
+    value: the last value of the failed wait; None for an assertion. settings: the inventory's keys and values.
+    """
 
     scenario: Scenario
     step: Step
@@ -70,7 +72,7 @@ class Failure:
 
     @property
     def words(self) -> str:
-        """What was asked for, and what was wrong."""
+        """The step's text, expected value and observed value, as one searchable string."""
         if self.value is None:
             observed = self.step.observed or self.step.error
         else:
@@ -109,20 +111,20 @@ class Failure:
 
     @property
     def facts(self) -> object:
-        """What the step's wait observed last, or else the latest step that recorded anything."""
+        """The last fact of the step's wait, or else the facts of the latest step that recorded any."""
         if self.step.fact is not None:
             return self.step.fact
         return [observation.fact for observation in self._latest_observations]
 
     @property
     def vantage(self) -> str:
-        """The name of the place from which it was observed; "" if that is not known."""
+        """The name of the vantage point that observed the failure; "" if unknown."""
         observations = self._latest_observations
         return self.step.vantage or (observations[-1].vantage if observations else "")
 
     @property
     def asked(self) -> Asked | None:
-        """What the step asked of a host; None if it sent no request."""
+        """The type of request that the step made; None if it sent none."""
         text = f"{json.dumps(self.facts)} {self.step.text} {self.step.expected}"
         if self.signs_in or '"probes.http.' in text:
             return "page"
@@ -131,7 +133,7 @@ class Failure:
 
 
 def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
-    """Return a URL for each host that failed: one that the step asks for, or one of the cluster that it names."""
+    """Return one URL per failed host: the URL that the step requested, and cluster hosts that it mentions."""
     if failure.asked is None:
         return []
     settings = failure.settings
@@ -142,7 +144,7 @@ def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
         keys = ("identity.issuer", f"relying_parties.{failure.party}.redirect_uri")
         hosts += [urlsplit(settings[key]).hostname or "" for key in keys if key in settings]
     by_host = {host: f"https://{host}/" for host in hosts}
-    # Only the step's own URL: one in an answer may lead anywhere.
+    # Use only the step's own URL: a URL in a response could point anywhere.
     written: list[str] = _URL.findall(f"{failure.step.expected} {failure.step.text}")
     if requested := next((url for url in written if not url.endswith(".")), None):
         by_host[urlsplit(requested).hostname or ""] = requested
@@ -150,7 +152,7 @@ def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
 
 
 def hosts_of_a_tls_failure(scenario: Scenario) -> tuple[str, ...]:
-    """Return all that looks like a host in the step that failed, if what it saw last was a failure of TLS."""
+    """Return the hostnames in the failed step, if its last observation was a TLS failure."""
     step = next((step for step in scenario.steps if step.error), None)
     if step is None:
         return ()
@@ -183,7 +185,7 @@ def _routed_hosts(snapshot: Snapshot) -> Iterator[str]:
 
 
 def objects(failure: Failure, snapshot: Snapshot) -> list[Ref]:
-    """Return the objects that failed the step. One that does not exist is among them only if the step asks for it."""
+    """Return the objects that failed the step. A missing object is included only if the step expected it."""
     observed = [ref for ref in _refs_in(failure.value) if ref in snapshot.objects]
     refs = dict.fromkeys(observed or _refs_in_words(failure, snapshot))
     # A step may name many healthy objects before the broken one.
@@ -210,7 +212,7 @@ def _refs_in_words(failure: Failure, snapshot: Snapshot) -> Iterator[Ref]:
 
 
 def _refs_in(value: object, depth: int = _DEEPEST_NESTING) -> Iterator[Ref]:
-    """Yield the outermost values of probes that name an object."""
+    """Yield a reference for each outermost probe result that represents a named object."""
     if depth and isinstance(value, Ref):
         yield value
     if not depth or isinstance(value, str | bytes | Finding):
@@ -231,7 +233,7 @@ def _refs_in(value: object, depth: int = _DEEPEST_NESTING) -> Iterator[Ref]:
 
 
 def refusals(failure: Failure) -> list[tuple[str, str]]:
-    """Return who has refused the last login of the scenario, and in which words; nothing if that was expected."""
+    """Return who rejected the scenario's last login, with the message; nothing if rejection was expected."""
     if _EXPECTS_A_REFUSAL.search(f"{failure.scenario.name} {failure.step.text}"):
         return []
     found = [(refused.by, refused.message) for refused in facts.facts(failure.facts, Refused)]

@@ -1,4 +1,4 @@
-"""Why no listener accepts a route. Not every controller says so in the route's status."""
+"""Explain why no Gateway listener accepts a route. Not every controller reports this in the status."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from clusterspec.text import listed
 
 
 def unaccepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Finding | None:
-    """Return the finding of a route of Gateway API, if it is known that no listener accepts it for a host."""
+    """Return a finding if no listener accepts a Gateway API route for a host; None if one does or may."""
     parents = [parent for parent, _ in routes.parents(route, snapshot.get(route))]
     is_known = all(parent in snapshot.objects or snapshot.lacks(parent) for parent in parents)
     if not (parents and is_known) or any(path.listeners for path in host.paths if path.route == route):

@@ -1,4 +1,4 @@
-"""The way of a request: resolver, VPS, tunnel, VIP and ingress controller, up to the first hop that fails."""
+"""Trace a request through resolver, VPS, tunnel, VIP and ingress controller to the first failing hop."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ _CONTROLLER = Ref("Ingress", "", "controller")
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """The planned way to the websites of a cluster; what it does not have is empty.
+    """The expected network path to a cluster's websites. Fields for absent components are empty.
 
-    client: where requests start. home: a vantage point beside the cluster. public: the address of the VPS.
-    vip: that of the ingress controller. primary: that of the primary name server.
-    domain: the hosts that take this way. outside: the client is not at home.
+    client: where requests start. home: a vantage point in the cluster's network. public: the VPS address. vip: the
+    ingress controller's address. primary: the primary DNS server's address. domain: the DNS domain that uses this
+    path. outside: the client is outside the cluster's network.
     """
 
     client: Vantage
@@ -57,8 +57,9 @@ class Way:
 class Trace:
     """The hops of one request.
 
-    cause: the first hop that fails; None if the request reaches the ingress controller. inside: objects of the cluster
-    may explain it. works: the host answers now. status: of its answer. url: where its redirects fail.
+    cause: the first failing hop; None if the request reaches the ingress controller. inside: cluster objects may
+    explain the failure. works: the host responds correctly now. status: the HTTP status. url: the URL at which the
+    redirects fail.
     """
 
     hops: tuple[Link, ...]
@@ -110,7 +111,10 @@ def _follow_redirects(found: Trace, url: str, address: str, way: Way) -> Trace:
 
 
 def _outside_the_zone(host: str, way: Way) -> Trace | None:
-    """The cluster may serve further zones than its domain, so its name server must answer, and not have the name."""
+    """Report a host outside the cluster's DNS zone.
+
+    The cluster may serve additional zones, so its DNS server must confirm that it has no record for the host.
+    """
     asked = ((way.home, way.primary), (way.client, way.public))
     answers = [lookup.at_server(vantage, host, server) for vantage, server in asked if server]
     if not way.domain or () not in answers or any(isinstance(answer, tuple) and answer for answer in answers):
@@ -128,7 +132,7 @@ def _outside_the_zone(host: str, way: Way) -> Trace | None:
 
 
 def _find_missing_record(host: str, way: Way) -> Trace:
-    """Ask the VPS, then the primary name server, for a name that does not resolve."""
+    """Query the VPS, then the primary DNS server, to find where a hostname's record is missing."""
     message = f"{host} has no address for {way.client.name}"
     resolver = (Link(_RESOLVER, AFFECTED, message),)
     if not (way.public and way.primary):
@@ -142,7 +146,7 @@ def _find_missing_record(host: str, way: Way) -> Trace:
         return _broken_at(resolver, _SECONDARY, rules.NAME_SERVER_SILENT, f"{way.public}: {secondary}")
     if secondary:
         return _broken_at(
-            (), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, f"{message}, although the VPS answers it"
+            (), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, f"{message}, although the VPS resolves it"
         )
     primary = lookup.at_server(way.home, host, way.primary)
     if isinstance(primary, tuple) and primary:
@@ -177,7 +181,7 @@ def _through_vps(url: str, way: Way, before: tuple[Link, ...]) -> Trace:
     if at_home is None:
         return _judge_answer((*passed, Link(Ref("VIP", "", way.vip), UNKNOWN)), at_vps)
     if at_home.cause is None and isinstance(tunnel, NetworkFailure):
-        message = f"the VPS does not reach {way.vip}, which answers at home: {tunnel}"
+        message = f"the VPS cannot reach {way.vip}, which responds on the local network: {tunnel}"
         return replace(
             _broken_at((*before, vps), _TUNNEL, rules.TUNNEL_BROKEN, message), inside=not at_home.works
         )
@@ -219,7 +223,7 @@ def _broken_at(before: tuple[Link, ...], place: Ref, rule: Rule, message: str) -
 
 
 def _serves(answer: Response | NetworkFailure) -> bool:
-    """An ingress controller answers 404 for a host that it does not know."""
+    """Whether a response shows that the host is served. Ingress controllers return 404 for unknown hosts."""
     status = answer.status if isinstance(answer, Response) else HTTPStatus.NOT_FOUND
     return status != HTTPStatus.NOT_FOUND and status < HTTPStatus.INTERNAL_SERVER_ERROR
 

@@ -1,4 +1,4 @@
-"""Turns what the walk of `health` finds behind an object into findings with their paths."""
+"""Convert the results of root-cause analysis in `health` into findings with dependency paths."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def behind_needed_objects(snapshot: Snapshot, needed: Sequence[str]) -> Iterator
 
 
 def flattened(walked: health.Cause) -> list[health.Cause]:
-    """Return all causes of a walk, without one that only says that the object of another is missing."""
+    """Return all causes of an analysis, omitting those that only repeat that another object is missing."""
     by_finding = {cause.finding: cause for cause in (walked, *walked.others) if cause.finding}
     # Kubernetes quotes the name: secret "wiki" not found
     missing = [f'"{finding.object.name}"' for finding in by_finding if finding.rule is NOT_FOUND]
@@ -50,12 +50,12 @@ def flattened(walked: health.Cause) -> list[health.Cause]:
 
 
 def traced(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link] = ()) -> Finding:
-    """Return the cause of a walk. hops: those of the request before it reached an object.
+    """Convert a root cause to a finding. `hops` are the network hops before the first object.
 
-    A warning counts as any other finding here: the failure on whose path it lies is the second fact.
+    A warning counts like any other finding here, because the failure on its path confirms it.
     """
     finding = walked.finding or Finding(walked.start, "Unknown")
-    # The product's own words go before the list of who refers to a missing object.
+    # Quote the product's own error before the list of objects that refer to a missing object.
     quoting = sorted(
         (finding, *reversed(walked.symptoms)), key=lambda link: link.rule in {NOT_FOUND, KEY_NOT_FOUND}
     )
@@ -103,7 +103,7 @@ def path_of(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link]) -> t
 
 
 def inspection(snapshot: Snapshot, suspect: Finding) -> str:
-    """Return a step that only looks at a suspect; if it does not exist, at the object that refers to it."""
+    """Return read-only advice for inspecting a suspect, or the object that refers to it if it is missing."""
     nearest_first = (suspect.object, *(link.subject for link in reversed(suspect.path)))
     ref = next((ref for ref in nearest_first if ref in snapshot.objects), None)
     if ref is None:

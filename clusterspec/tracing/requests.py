@@ -19,7 +19,7 @@ from clusterspec.tracing import gateways, objects
 
 @dataclass(frozen=True, slots=True)
 class FailedRequest:
-    """A request that has failed. path: the rule that it was for. seen: what was answered, in words."""
+    """A failed request. path: the route rule that it targeted. seen: a description of the response."""
 
     host: PublishedHost
     endpoint: Endpoint
@@ -29,12 +29,12 @@ class FailedRequest:
 
     @property
     def url(self) -> str:
-        """What was requested."""
+        """The requested URL."""
         return self.endpoint.url(self.path.sample or "/")
 
     @property
     def address(self) -> Ref:
-        """Where it was sent."""
+        """The IP address that the request was sent to."""
         return Ref("Address", "", self.endpoint.address)
 
     def __str__(self) -> str:
@@ -42,10 +42,10 @@ class FailedRequest:
 
 
 def in_the_objects(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
-    """Return what the objects on the way of a request show to be broken, as the scenarios about objects name it."""
+    """Return the confirmed causes among the objects on a request's path, as the health checks name them."""
     unaccepted = gateways.unaccepted(snapshot, failure.host, failure.path.route)
     reached = () if unaccepted else [backend.service for backend in failure.path.backends]
-    # The walk follows every backend of a route of Gateway API, whatever the path.
+    # Root-cause analysis follows every backend of a Gateway API route, regardless of the path.
     elsewhere = {service for service in failure.host.services if service not in reached}
     walked = _confirmed(snapshot, failure.url, failure.symptom)
     found = [cause for cause in walked if elsewhere.isdisjoint(link.subject for link in cause.path)]
@@ -59,7 +59,7 @@ def in_the_objects(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
 
 
 def at_the_entrance(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
-    """Return what is broken at the Gateways of a host, or at the load balancers in front of its controller."""
+    """Return the confirmed causes at a host's Gateways or at its controller's load balancers."""
     gates = [gateway for gateway in failure.host.gateways if gateway.kind == "Gateway"]
     services = [service for gate in (*gates, failure.path.route) for service in entrances(snapshot, gate)]
     found = [cause for start in dict.fromkeys((*gates, *services)) for cause in _confirmed(snapshot, start)]
@@ -69,7 +69,7 @@ def at_the_entrance(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]
 
 
 def suspects(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
-    """Return what may explain a request, such as a NetworkPolicy."""
+    """Return unconfirmed possible causes of a failed request, such as a NetworkPolicy."""
     walked = objects.flattened(health.trace(snapshot, failure.url, failure.symptom))
     return [objects.traced(snapshot, cause) for cause in walked if cause.certainty == "suspect"]
 
@@ -79,7 +79,7 @@ def _confirmed(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> l
 
 
 def _needed(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
-    """Yield the Services that check each request of a path, which the walk takes for optional."""
+    """Yield a path's authentication Services, which root-cause analysis treats as optional."""
     backends = {backend.service for backend in path.backends}
     for guard in path.logins:
         for reference in snapshot.derived(References).of.get(guard.object, ()):
@@ -88,7 +88,7 @@ def _needed(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
 
 
 def with_way(cause: Finding, failure: FailedRequest, *behind: Ref, connected: bool = True) -> Finding:
-    """Return a cause with the failed request as evidence, and the way to it. behind: objects after the route."""
+    """Add the failed request and its path to a cause. `behind` lists the objects after the route."""
     endpoint, path = failure.endpoint, failure.path
     way = [
         Link(Ref("Name", "", endpoint.name), OK, f"resolves to {endpoint.address}"),

@@ -1,4 +1,4 @@
-"""The causes of a failure: the first hop that fails, or the deepest finding behind what was asked for."""
+"""Find the causes of a failed step: the first failing network hop, or the deepest object finding."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _CLIENT_IS_MISREGISTERED = re.compile(
 )
 """Errors of OAuth, such as "Invalid scopes: email groups" or "oauth2: unauthorized_client"."""
 _LASTING_SECONDS = 60.0
-"""After this, a failure that repeats itself is taken to stay."""
+"""A repeating failure older than this is assumed to persist."""
 _MOST_OTHERS = 50
 
 
@@ -65,7 +65,7 @@ def beyond_the_visitor(
 ) -> tuple[Finding, ...]:
     """Return the findings about published hosts, each replaced by its deeper causes if it has any.
 
-    A visitor sees only where its request ends. With an inventory, more of the way is known: the VPS, the tunnel, the
+    A client sees only where its request fails. With an inventory, more of the path is known: the VPS, the tunnel, the
     name servers, and the pods from their nodes.
     """
     traced: list[Finding] = []
@@ -94,7 +94,7 @@ def other_problems(
 
 
 def for_good(failure: Failure, snapshot: Snapshot, needed: Sequence[str], within: float) -> str | None:
-    """Return why a wait of so many seconds cannot succeed, or None."""
+    """Return why a wait of `within` seconds cannot succeed; None if it still can."""
     found = [
         *objects.behind_needed_objects(snapshot, needed),
         *objects.behind_named_objects(failure, snapshot),
@@ -116,7 +116,7 @@ def for_good(failure: Failure, snapshot: Snapshot, needed: Sequence[str], within
 
 
 def _is_a_problem(root: health.Cause) -> bool:
-    """A warning is one only if it explains a problem."""
+    """Whether a root cause is a problem, or a warning that explains a problem."""
     return any(finding.level == "problem" for finding in (root.finding, *root.symptoms) if finding)
 
 
@@ -134,7 +134,7 @@ def _stays(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> bool:
 def _of_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) -> list[Finding]:
     outages = [objects.traced(snapshot, cause) for cause in objects.behind_needed_objects(snapshot, needed)]
     named = [objects.traced(snapshot, cause) for cause in objects.behind_named_objects(failure, snapshot)]
-    # That a controller has not got to an object is no cause beside the controller's own outage.
+    # An unreconciled object is not a separate cause while its controller is down.
     return [*outages, *(cause for cause in named if not (outages and cause.rule is NOT_RECONCILED))]
 
 
@@ -155,14 +155,14 @@ def _refused_logins(failure: Failure) -> Iterator[Finding]:
 
 
 def _with_safe_advice(cause: Finding, snapshot: Snapshot) -> Finding:
-    """The remediation of a rule about objects may delete or open something, so a suspect is only looked at."""
+    """Replace a suspect's remediation with read-only advice, since it might delete or expose something."""
     if not cause.suspect or cause.rule is ERROR_ANSWER:
         return cause
     return replace(cause, remediation=objects.inspection(snapshot, cause))
 
 
 def _without_the_explained(found: list[Finding]) -> list[Finding]:
-    """Beside a conclusive cause, a suspect or a refused login stays only for a host that nothing else explains."""
+    """If there is a conclusive cause, keep suspects and rejected logins only for still unexplained hosts."""
     conclusive = [cause for cause in found if cause.conclusive]
     if not conclusive:
         return found

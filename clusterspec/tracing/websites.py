@@ -1,4 +1,4 @@
-"""Why a website fails: the first broken hop of a request, the objects behind its host, or the answer of its pods."""
+"""Explain a failing website from its network hops, the objects behind it, or its pods' responses."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ class _Request:
 
     @property
     def down(self) -> tuple[str, ...]:
-        """Its host, if that was seen to fail."""
+        """The request's host if it was observed to fail; otherwise empty."""
         return () if self.trace.works or not self.trace.hops else (self.host,)
 
     @property
@@ -79,10 +79,10 @@ def _causes(request: _Request, failure: Failure, snapshot: Snapshot | None) -> l
             return _at_its_routes(broken_hop, request.host, snapshot)
         return [broken_hop] if broken_hop else []
     found, path = _in_the_cluster(request, snapshot) if snapshot else ([], request.hops)
-    # What lies behind a website that answers has not been seen to break it.
+    # If the website responds, findings behind it are not proven to break it.
     doubtful = trace.works and failure.asked != "certificate" and not failure.saw_server_error
     found = [replace(cause, affects=request.down, suspect=cause.suspect or doubtful) for cause in found]
-    # What was observed is not given up for a suspect.
+    # A mere suspect does not replace an observed failure.
     name_fails = broken_hop is not None and trace.symptom == "dns"
     if request.down and (not found or (name_fails and _only_suspects(found))):
         found.append(broken_hop or _unexplained_error(request, path))
@@ -90,7 +90,7 @@ def _causes(request: _Request, failure: Failure, snapshot: Snapshot | None) -> l
 
 
 def _repeat(url: str, failure: Failure, network: Network) -> Trace:
-    """Return the trace of a URL, judged by what the scenario asked for."""
+    """Trace a URL again, and interpret the result according to what the scenario checked."""
     try:
         trace = network.trace(url)
     except CannotObserve:
@@ -100,7 +100,7 @@ def _repeat(url: str, failure: Failure, network: Network) -> Trace:
         return Trace((), works=True)
     if failure.asked == "certificate" and trace.symptom not in {"tls", "dns"} and not trace.cause:
         return replace(trace, symptom="tls", works=True)
-    # A refusal may be meant, so it is a failure only if the step has failed by it: "wiki.example.org: HTTP 403".
+    # A 4xx status may be intended, so it counts only if the step failed on it: "wiki.example.org: HTTP 403".
     refuses = HTTPStatus.BAD_REQUEST <= trace.status < HTTPStatus.INTERNAL_SERVER_ERROR
     refusal = rf"{re.escape(urlsplit(url).hostname or '')}\W+HTTP {trace.status}"
     if trace.works and refuses and re.search(refusal, failure.words):
@@ -121,7 +121,7 @@ def _in_the_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Finding
         # The request has not got as far as the application.
         found = [cause for cause in found if not _is_behind_controller(cause, snapshot)]
     elif broken_hop and broken_hop.rule is NAME_NOT_PUBLISHED:
-        # The name servers have answered, so their Services are no suspects.
+        # The DNS servers responded, so their Services are not suspects.
         found = [cause for cause in found if not cause.suspect]
         for finding in answers.ingress_class_findings(snapshot, request.host):
             found.append(objects.explained(snapshot, finding, request.hops))
@@ -151,7 +151,7 @@ def _unexplained_error(request: _Request, path: tuple[Link, ...]) -> Finding:
 
 
 def _at_its_routes(broken_hop: Finding, host: str, snapshot: Snapshot) -> list[Finding]:
-    """The mistake is in the Ingresses and routes that ask for the name."""
+    """Attribute a host outside the DNS zone to the Ingresses and routes that declare it."""
     hops = tuple(replace(hop, state=AFFECTED) for hop in broken_hop.path)
     return [
         replace(broken_hop, object=route, path=(*hops, Link(route, BROKEN, broken_hop.reason)))
@@ -164,7 +164,7 @@ def _first_service(path: tuple[Link, ...]) -> Link | None:
 
 
 def _is_behind_controller(cause: Finding, snapshot: Snapshot) -> bool:
-    """Whether its path has a Service that the host's routes lead to, rather than that of their controller."""
+    """Whether a cause lies behind a backend Service rather than the ingress controller's Service."""
     service = _first_service(cause.path)
     return not service or part(snapshot.get(service.subject), "spec").get("type") not in {
         "LoadBalancer",
@@ -198,7 +198,7 @@ def _by_connecting_to_pods(
 def _by_asking_a_pod(
     request: _Request, snapshot: Snapshot, suspects: list[Finding], path: tuple[Ref, ...]
 ) -> list[Finding]:
-    """The pod's own answer may name the cause, or confirm one of the suspects."""
+    """Send the request directly to a pod, whose response may reveal the cause or confirm a suspect."""
     finding = None
     if request.network.ask:
         with contextlib.suppress(CannotObserve, LookupError):
@@ -206,7 +206,7 @@ def _by_asking_a_pod(
     if finding is None or (suspects and finding.suspect):
         return suspects
     before = path[: path.index(finding.object)] if finding.object in path else ()
-    # That a pod fails says less than a broken thing that it uses.
+    # A broken dependency is a more specific cause than the failing pod.
     doubtful = bool(suspects) and finding.rule is ERROR_ANSWER
     walked = health.explain(snapshot, replace(finding, suspect=finding.suspect or doubtful))
     found = [
