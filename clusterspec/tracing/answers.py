@@ -26,7 +26,7 @@ from clusterspec.tracing.hops import Trace
 
 Ask = Callable[[str, str, int, str], Response | NetworkFailure]
 """A function (node, address, port, url) that sends a request from a node."""
-_OF_THE_CLASS = (NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS, CLASS_NOT_SERVED)
+_INGRESS_CLASS_RULES = (NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS, CLASS_NOT_SERVED)
 _QUOTED_CHARACTERS = 4000
 
 
@@ -37,16 +37,16 @@ def finding(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | N
     route = routes(snapshot, parts.hostname or "")[0]
     node = snapshot.get(pod)["spec"]["nodeName"]
     protocol = "plain HTTP"
-    answer = ask(node, address, port, parts._replace(scheme="http").geturl())
+    response = ask(node, address, port, parts._replace(scheme="http").geturl())
     # A TLS server closes a plain HTTP connection, or returns 400.
-    if not isinstance(answer, Response) or answer.status == HTTPStatus.BAD_REQUEST:
-        by_https = ask(node, address, port, parts._replace(scheme="https").geturl())
-        if isinstance(by_https, Response):
-            answer, protocol = by_https, "HTTPS"
-    direct = Evidence(f"{pod} at port {port} by {protocol}, from its node", str(answer))
-    if not isinstance(answer, Response) or answer.status == trace.status:
-        return _blame_pod(snapshot, pod, answer, direct)
-    return _blame_route(snapshot, route, trace, direct) if answer.status < HTTPStatus.BAD_REQUEST else None
+    if not isinstance(response, Response) or response.status == HTTPStatus.BAD_REQUEST:
+        https_response = ask(node, address, port, parts._replace(scheme="https").geturl())
+        if isinstance(https_response, Response):
+            response, protocol = https_response, "HTTPS"
+    direct = Evidence(f"{pod} at port {port} by {protocol}, from its node", str(response))
+    if not isinstance(response, Response) or response.status == trace.status:
+        return _blame_pod(snapshot, pod, response, direct)
+    return _blame_route(snapshot, route, trace, direct) if response.status < HTTPStatus.BAD_REQUEST else None
 
 
 def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
@@ -56,7 +56,7 @@ def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
         for route in routes(snapshot, host)
         if not table(snapshot.get(route), "status", "loadBalancer").get("ingress")
         for finding in snapshot.derived(by_object).get(route, ())
-        if finding.rule in _OF_THE_CLASS
+        if finding.rule in _INGRESS_CLASS_RULES
     ]
 
 
@@ -68,33 +68,35 @@ def of_pod(snapshot: Snapshot, pod: Ref, message: str, *evidence: str, rule: Rul
     return Finding.of(rule, snapshot.derived(Pods).top(pod), message, *quotes, remediation=advice)
 
 
-def _blame_pod(snapshot: Snapshot, pod: Ref, answer: Response | NetworkFailure, direct: Evidence) -> Finding:
-    message = f"its ready pod itself {_describe_response(answer)}"
+def _blame_pod(
+    snapshot: Snapshot, pod: Ref, response: Response | NetworkFailure, direct: Evidence
+) -> Finding:
+    message = f"its ready pod itself {_describe_response(response)}"
     logged = errors.last_logged(snapshot, pod)
     if logged and not logged.suspect:
         # The failed request confirms the error in the log.
         evidence = (*logged.evidence, direct)
         return replace(logged, message=f"{message}; {logged.message}", evidence=evidence, level="problem")
     # A 404 may only mean that the request was routed to the wrong application.
-    doubtful = not isinstance(answer, Response) or answer.status == HTTPStatus.NOT_FOUND
-    return replace(of_pod(snapshot, pod, message, direct), suspect=doubtful)
+    is_uncertain = not isinstance(response, Response) or response.status == HTTPStatus.NOT_FOUND
+    return replace(of_pod(snapshot, pod, message, direct), suspect=is_uncertain)
 
 
-def _describe_response(answer: Response | NetworkFailure) -> str:
-    if not isinstance(answer, Response):
-        return f"does not answer: {answer}"
-    if answer.status < HTTPStatus.BAD_REQUEST:
-        return f"redirects in a loop, to {answer.headers.get('location', '').partition('?')[0]}"
+def _describe_response(response: Response | NetworkFailure) -> str:
+    if not isinstance(response, Response):
+        return f"does not answer: {response}"
+    if response.status < HTTPStatus.BAD_REQUEST:
+        return f"redirects in a loop, to {response.headers.get('location', '').partition('?')[0]}"
     # The body may be plain text. Add spaces so that the text of adjacent elements stays separate.
-    page = line(written(f"<html>{answer.text[:_QUOTED_CHARACTERS].replace('<', ' <')}", "html"))
-    return f"answers HTTP {answer.status}: {page}" if page else f"answers HTTP {answer.status}"
+    page = line(written(f"<html>{response.text[:_QUOTED_CHARACTERS].replace('<', ' <')}", "html"))
+    return f"answers HTTP {response.status}: {page}" if page else f"answers HTTP {response.status}"
 
 
 def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence) -> Finding:
     # A gateway's error may also come from the network between the controller and the pod.
-    doubtful = not trace.status or trace.status >= HTTPStatus.BAD_GATEWAY
+    is_uncertain = not trace.status or trace.status >= HTTPStatus.BAD_GATEWAY
     for finding in snapshot.derived(by_object).get(route, ()):
-        if finding.suspect and not doubtful:
+        if finding.suspect and not is_uncertain:
             return replace(finding, suspect=False, evidence=(*finding.evidence, direct))
     annotations = table(snapshot.get(route), "metadata", "annotations")
     settings = [f"{key}: {value}" for key, value in annotations.items() if "ingress" in key]
@@ -108,5 +110,5 @@ def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence)
         direct,
         Evidence(f"settings of {route}", "; ".join(settings)),
         remediation="Check its paths and annotations, and read the log of the ingress controller.",
-        suspect=doubtful,
+        suspect=is_uncertain,
     )

@@ -26,8 +26,8 @@ from clusterspec.reports.causes import cause_of, finding_of, headline
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.tracing import failed_step
 
-_MOST_PLACES = 20
-_KINDS_OF_ONE_WEBSITE = ("Ingress", "Certificate")
+_MAX_LOCATIONS = 20
+_HOST_SPECIFIC_KINDS = ("Ingress", "Certificate")
 
 
 def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None = None) -> Scenario:
@@ -40,14 +40,16 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
         return replace(scenario, causes=(HOST_OVERLOADED.reason,), root=HOST_OVERLOADED.reason)
     settings = settings or {}
     slugs = naming.causes(scenario)
-    if not slugs and _cannot_be_named_again(scenario):
+    if not slugs and _must_keep_saved_causes(scenario):
         return scenario
     traced = [finding_of(cause) for cause in scenario.diagnosis if not cause.blamed] or failed_by(scenario)
     traced = [replace(cause, slug=signatures.slug_of(cause)) for cause in traced]
     root = "" if slugs else naming.root(scenario)
     issues = naming.issues(scenario, [root] if root and traced else slugs, settings)
-    issues = [issue for issue in issues if not _is_of_another_website(issue, scenario)]
-    causes = _violations(scenario, slugs) or [cause_of(cause) for cause in decide(traced, issues, settings)]
+    issues = [issue for issue in issues if not _is_for_other_host(issue, scenario)]
+    causes = _summarize_violations(scenario, slugs) or [
+        cause_of(cause) for cause in decide(traced, issues, settings)
+    ]
     if not root and all(cause.suspect for cause in causes):
         causes += (step.blamed for step in scenario.steps if step.blamed)
     names = [name for cause in causes for name in (cause.name, cause.reason)]
@@ -67,7 +69,9 @@ def failed_by(scenario: Scenario) -> tuple[Finding, ...]:
     for step in (step for step in scenario.steps if step.error):
         recorded = facts.facts([observation.fact for observation in step.observations], Finding)
         # A warning that was only recorded has not failed the step.
-        findings = [*facts.facts(step.fact, Finding)] or [found for found in recorded if not found.warning]
+        findings = [*facts.facts(step.fact, Finding)] or [
+            recorded_finding for recorded_finding in recorded if not recorded_finding.warning
+        ]
         if findings:
             # Findings are equal whatever their messages; their stored forms are not.
             return tuple({cause_of(finding): finding for finding in findings}.values())
@@ -81,23 +85,26 @@ def decide(
     hidden = [filled(pattern, settings) for issue in issues for pattern in discover()[issue.slug].hides]
     symptoms = [cause for cause in traced if cause.shallow or cause.object.is_among(hidden)]
     issue_of = {issue.object: issue for issue in issues}
-    findings = [_as_issue(cause, issue_of.get(cause.object)) for cause in traced if cause not in symptoms]
-    further = [issue for issue in issues if not any(_supersedes(cause, issue) for cause in findings)]
-    confirmed = [issue for issue in further if not issue.suspect]
-    explained = [(symptom, _explanation(symptom, symptoms, confirmed)) for symptom in symptoms]
+    findings = [
+        _apply_known_issue(cause, issue_of.get(cause.object)) for cause in traced if cause not in symptoms
+    ]
+    remaining_issues = [issue for issue in issues if not any(_supersedes(cause, issue) for cause in findings)]
+    confirmed = [issue for issue in remaining_issues if not issue.suspect]
+    explained = [(symptom, _find_explaining_issue(symptom, symptoms, confirmed)) for symptom in symptoms]
     causes = [
         *(
             _with_symptoms(
-                _with_own_hosts(issue, findings), [symptom for symptom, why in explained if why is issue]
+                _with_own_hosts(issue, findings),
+                [symptom for symptom, explanation in explained if explanation is issue],
             )
             for issue in confirmed
         ),
         *findings,
-        *(symptom for symptom, why in explained if why is None),
+        *(symptom for symptom, explanation in explained if explanation is None),
     ]
     if any(not cause.suspect for cause in causes):
         causes = [cause for cause in causes if not _is_remote_suspect(cause)]
-    return causes or further
+    return causes or remaining_issues
 
 
 def _is_remote_suspect(cause: Finding) -> bool:
@@ -110,7 +117,7 @@ def _supersedes(finding: Finding, issue: Finding) -> bool:
     return finding.object == issue.object or (not finding.suspect and finding.passes(issue.object))
 
 
-def _as_issue(finding: Finding, issue: Finding | None) -> Finding:
+def _apply_known_issue(finding: Finding, issue: Finding | None) -> Finding:
     """Return a finding with the name and the remediation of a confirmed known issue of its object."""
     if issue is None or issue.suspect or not discover()[issue.slug].can_be_behind(finding):
         return finding
@@ -128,14 +135,16 @@ def _as_issue(finding: Finding, issue: Finding | None) -> Finding:
     )
 
 
-def _explanation(symptom: Finding, symptoms: Sequence[Finding], issues: Sequence[Finding]) -> Finding | None:
+def _find_explaining_issue(
+    symptom: Finding, symptoms: Sequence[Finding], issues: Sequence[Finding]
+) -> Finding | None:
     """Return the first of these known issues that says why a request ends where it does."""
     for issue in issues:
         if not discover()[issue.slug].can_be_behind(symptom):
             continue
         if issue.object.kind == "Issuer":  # unlike a ClusterIssuer, it serves one namespace
             explains = any(link.subject.namespace == issue.object.namespace for link in symptom.path)
-        elif symptom.affects and _is_of_one_website(issue):
+        elif symptom.affects and _is_host_specific(issue):
             same_host = any(covers(name, host) for name in issue.hosts for host in symptom.affects)
             explains = same_host or symptom.passes(issue.object)
         else:
@@ -145,15 +154,15 @@ def _explanation(symptom: Finding, symptoms: Sequence[Finding], issues: Sequence
     return None
 
 
-def _is_of_one_website(issue: Finding) -> bool:
-    return bool(issue.hosts or (issue.object.kind in _KINDS_OF_ONE_WEBSITE and issue.object.namespace))
+def _is_host_specific(issue: Finding) -> bool:
+    return bool(issue.hosts or (issue.object.kind in _HOST_SPECIFIC_KINDS and issue.object.namespace))
 
 
 def _is_stray_error(symptom: Finding, symptoms: Sequence[Finding], first_issue: Finding) -> bool:
     """Whether an HTTP error may be unrelated: several hosts fail, and the issue is not about this host."""
     several = sum(other.rule is ERROR_ANSWER for other in symptoms) > 1
-    own = {first_issue.object.name, *first_issue.hosts}
-    return symptom.rule is ERROR_ANSWER and several and own.isdisjoint(symptom.affects)
+    issue_names = {first_issue.object.name, *first_issue.hosts}
+    return symptom.rule is ERROR_ANSWER and several and issue_names.isdisjoint(symptom.affects)
 
 
 def _with_own_hosts(issue: Finding, findings: Sequence[Finding]) -> Finding:
@@ -175,7 +184,7 @@ def _with_symptoms(issue: Finding, symptoms: Sequence[Finding]) -> Finding:
     ).quoting(headline(symptoms[0]))
 
 
-def _is_of_another_website(issue: Finding, scenario: Scenario) -> bool:
+def _is_for_other_host(issue: Finding, scenario: Scenario) -> bool:
     """Whether a Certificate issue concerns a different host from those on which the step failed."""
     if issue.object.kind != "Certificate" or discover()[issue.slug].host != EACH:
         return False
@@ -185,22 +194,32 @@ def _is_of_another_website(issue: Finding, scenario: Scenario) -> bool:
     return bool(failed) and host not in failed
 
 
-def _violations(scenario: Scenario, slugs: Sequence[str]) -> list[Cause]:
+def _summarize_violations(scenario: Scenario, slugs: Sequence[str]) -> list[Cause]:
     """Return one cause for all violations of the scenario's repository check."""
-    violations = [found for found in scenario.findings if found.level == "violation" and not found.waived]
+    violations = [
+        violation
+        for violation in scenario.findings
+        if violation.level == "violation" and not violation.waived
+    ]
     if not violations:
         return []
     first = violations[0]
-    places = (
-        f"{found.file}:{found.line}: {found.object}: {found.found}" for found in violations[:_MOST_PLACES]
+    locations = (
+        f"{violation.file}:{violation.line}: {violation.object}: {violation.found}"
+        for violation in violations[:_MAX_LOCATIONS]
     )
     subject, remediation = first.object or f"File {first.file}", f"Expected: {first.would_satisfy}"
-    return [Cause(subject, first.rule, first.found, remediation, tuple(places), slug=next(iter(slugs), ""))]
+    return [
+        Cause(subject, first.rule, first.found, remediation, tuple(locations), slug=next(iter(slugs), ""))
+    ]
 
 
-def _cannot_be_named_again(scenario: Scenario) -> bool:
+def _must_keep_saved_causes(scenario: Scenario) -> bool:
     """Whether a saved run must keep its causes, because it lacks typed facts or names a retired issue."""
     retired = any(slug not in discover() or discover()[slug].matches is never for slug in scenario.causes)
-    observations = [*scenario.observations, *(seen for step in scenario.steps for seen in step.observations)]
+    observations = [
+        *scenario.observations,
+        *(observation for step in scenario.steps for observation in step.observations),
+    ]
     has_facts = any(source.fact is not None for source in (*scenario.steps, *observations))
     return bool(scenario.causes) and (retired or not has_facts)

@@ -40,7 +40,7 @@ _NAMESPACED_OBJECT = re.compile(
 )
 _CLUSTER_OBJECT = re.compile(r'\b([A-Z]\w+) "?([a-z0-9](?:[\w.:-]*\w)?)(?![\w/-])')  # Node worker-1
 _EXPECTS_A_REFUSAL = re.compile(r"refus|reject|denie|\bno session", re.IGNORECASE)  # An outsider is refused
-_ASKED: Mapping[Asked, re.Pattern[str]] = {
+_REQUEST_TYPE_PATTERNS: Mapping[Asked, re.Pattern[str]] = {
     "certificate": re.compile(r'"probes\.tls\.|\bcertificate of\b'),
     "name": re.compile(r'"probes\.dns\.|\bresolves?\b'),
     "page": re.compile(r'"probes\.(outcomes|http|sessions|exposure|web\.|oidc\.|browser\.)|https?://'),
@@ -55,7 +55,7 @@ _KINDS = {
 }
 """Probe classes whose names differ from their Kubernetes kind."""
 _DEEPEST_NESTING = 4
-_MOST_CHARACTERS = 20_000
+_MAX_CHARACTERS = 20_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +76,7 @@ class Failure:
         if self.value is None:
             observed = self.step.observed or self.step.error
         else:
-            observed = describe(self.value, _MOST_CHARACTERS)
+            observed = describe(self.value, _MAX_CHARACTERS)
         return f"{self.step.text}\n{self.step.expected}\n{observed}"
 
     @property
@@ -128,8 +128,10 @@ class Failure:
         text = f"{json.dumps(self.facts)} {self.step.text} {self.step.expected}"
         if self.signs_in or '"probes.http.' in text:
             return "page"
-        fitting: list[Asked] = [asked for asked, pattern in _ASKED.items() if pattern.search(text)]
-        return fitting[0] if fitting else None
+        request_types: list[Asked] = [
+            asked for asked, pattern in _REQUEST_TYPE_PATTERNS.items() if pattern.search(text)
+        ]
+        return request_types[0] if request_types else None
 
 
 def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
@@ -145,8 +147,8 @@ def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
         hosts += [urlsplit(settings[key]).hostname or "" for key in keys if key in settings]
     by_host = {host: f"https://{host}/" for host in hosts}
     # Use only the step's own URL: a URL in a response could point anywhere.
-    written: list[str] = _URL.findall(f"{failure.step.expected} {failure.step.text}")
-    if requested := next((url for url in written if not url.endswith(".")), None):
+    step_urls: list[str] = _URL.findall(f"{failure.step.expected} {failure.step.text}")
+    if requested := next((url for url in step_urls if not url.endswith(".")), None):
         by_host[urlsplit(requested).hostname or ""] = requested
     return list(by_host.values())[:MOST]
 
@@ -157,8 +159,8 @@ def hosts_of_a_tls_failure(scenario: Scenario) -> tuple[str, ...]:
     if step is None:
         return ()
     last = step.observations[-1:] if step.fact is None else ()
-    seen = [step.fact, *(observation.fact for observation in last)]
-    failures = list(facts.facts(seen, NetworkFailure))
+    last_facts = [step.fact, *(observation.fact for observation in last)]
+    failures = list(facts.facts(last_facts, NetworkFailure))
     if not failures or not all(isinstance(failure, Untrusted | TlsFailed) for failure in failures):
         return ()
     subject = step.blamed.object if step.blamed else ""
@@ -173,8 +175,8 @@ def is_ours(ref: Ref) -> bool:
 
 def names_the_platform(failure: Failure) -> bool:
     """Tell without a snapshot whether the step names a host or an object that is not the scenario's own."""
-    written = (Ref(*found) for found in _NAMESPACED_OBJECT.findall(failure.words) if found[0])
-    refs = (*_refs_in(failure.value), *written)
+    mentioned = (Ref(*groups) for groups in _NAMESPACED_OBJECT.findall(failure.words) if groups[0])
+    refs = (*_find_refs_in_value(failure.value), *mentioned)
     return any(OURS not in url for url in urls(failure, None)) or not all(map(is_ours, refs))
 
 
@@ -186,13 +188,13 @@ def _routed_hosts(snapshot: Snapshot) -> Iterator[str]:
 
 def objects(failure: Failure, snapshot: Snapshot) -> list[Ref]:
     """Return the objects that failed the step. A missing object is included only if the step expected it."""
-    observed = [ref for ref in _refs_in(failure.value) if ref in snapshot.objects]
-    refs = dict.fromkeys(observed or _refs_in_words(failure, snapshot))
+    observed = [ref for ref in _find_refs_in_value(failure.value) if ref in snapshot.objects]
+    refs = dict.fromkeys(observed or _find_refs_in_text(failure, snapshot))
     # A step may name many healthy objects before the broken one.
     return sorted(refs, key=lambda ref: ref not in snapshot.derived(by_object))[:MOST]
 
 
-def _refs_in_words(failure: Failure, snapshot: Snapshot) -> Iterator[Ref]:
+def _find_refs_in_text(failure: Failure, snapshot: Snapshot) -> Iterator[Ref]:
     words = failure.words
     for kind, namespace, name in _NAMESPACED_OBJECT.findall(words):
         ref = Ref(kind, namespace, name)
@@ -211,7 +213,7 @@ def _refs_in_words(failure: Failure, snapshot: Snapshot) -> Iterator[Ref]:
             yield ref
 
 
-def _refs_in(value: object, depth: int = _DEEPEST_NESTING) -> Iterator[Ref]:
+def _find_refs_in_value(value: object, depth: int = _DEEPEST_NESTING) -> Iterator[Ref]:
     """Yield a reference for each outermost probe result that represents a named object."""
     if depth and isinstance(value, Ref):
         yield value
@@ -229,15 +231,15 @@ def _refs_in(value: object, depth: int = _DEEPEST_NESTING) -> Iterator[Ref]:
     elif isinstance(value, list | tuple | set | frozenset):
         members = cast("Iterable[object]", value)
     for member in members:
-        yield from _refs_in(member, depth - 1)
+        yield from _find_refs_in_value(member, depth - 1)
 
 
 def refusals(failure: Failure) -> list[tuple[str, str]]:
     """Return who rejected the scenario's last login, with the message; nothing if rejection was expected."""
     if _EXPECTS_A_REFUSAL.search(f"{failure.scenario.name} {failure.step.text}"):
         return []
-    found = [(refused.by, refused.message) for refused in facts.facts(failure.facts, Refused)]
+    rejections = [(refused.by, refused.message) for refused in facts.facts(failure.facts, Refused)]
     if failure.party:
-        found += ((failure.party, refusal.message) for refusal in facts.facts(failure.facts, Refusal))
-    found += ((THE_PROVIDER, denied.message) for denied in facts.facts(failure.facts, Denied))
-    return [(party, message) for party, message in found[-1:] if message]
+        rejections += ((failure.party, refusal.message) for refusal in facts.facts(failure.facts, Refusal))
+    rejections += ((THE_PROVIDER, denied.message) for denied in facts.facts(failure.facts, Denied))
+    return [(party, message) for party, message in rejections[-1:] if message]

@@ -20,21 +20,21 @@ def unaccepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Finding |
     is_known = all(parent in snapshot.objects or snapshot.lacks(parent) for parent in parents)
     if not (parents and is_known) or any(path.listeners for path in host.paths if path.route == route):
         return None
-    reasons = dict.fromkeys(_reasons(snapshot, host.name, route))
+    reasons = dict.fromkeys(_explain_rejections(snapshot, host.name, route))
     return Finding.of(NO_LISTENER, route, "; ".join(reasons), related=parents)
 
 
-def _reasons(snapshot: Snapshot, host: str, route: Ref) -> Iterator[str]:
+def _explain_rejections(snapshot: Snapshot, host: str, route: Ref) -> Iterator[str]:
     for parent, reference in routes.parents(route, snapshot.get(route)):
         declared = declared_listeners(snapshot.get(parent))
-        meant = [listener for listener in declared if routes.is_named_by(reference, listener)]
+        referenced = [listener for listener in declared if routes.is_named_by(reference, listener)]
         if parent not in snapshot.objects:
             yield f"{parent} does not exist"
-        elif not meant:
-            wanted = reference.get("sectionName") or f"on port {reference.get('port')}"
+        elif not referenced:
+            section = reference.get("sectionName") or f"on port {reference.get('port')}"
             names = listed([str(listener.get("name")) for listener in declared])
-            yield f"{parent} has no listener {wanted}, only {names}"
-        for listener in meant:
+            yield f"{parent} has no listener {section}, only {names}"
+        for listener in referenced:
             refusal = listeners.refusal(snapshot, route, parent, listener)
-            why = refusal or f"is for {listener.get('hostname')}, not for {host}"
-            yield f"the listener {listener.get('name')} of {parent} {why}"
+            reason = refusal or f"is for {listener.get('hostname')}, not for {host}"
+            yield f"the listener {listener.get('name')} of {parent} {reason}"

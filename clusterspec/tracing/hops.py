@@ -82,41 +82,44 @@ def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False
         return _request_at(url, way.home, way.vip, way, ())
     addresses = lookup.addresses(way.client, host)
     if not addresses:
-        return (foreign and _outside_the_zone(host, planned)) or _find_missing_record(host, way)
+        return (foreign and _check_outside_zone(host, planned)) or _find_missing_record(host, way)
     resolver = Link(_RESOLVER, OK, f"{host} is {', '.join(addresses)}")
     if way.outside and way.public and way.public not in addresses:
         message = f"it resolves to {', '.join(addresses)}, and the VPS is {way.public}"
         if not isinstance(_connect(way.client, addresses[0], url), Connected):
-            return _broken_at((), Ref("Name", "", host), rules.WRONG_ADDRESS, message)
+            return _build_failed_trace((), Ref("Name", "", host), rules.WRONG_ADDRESS, message)
     if name_only:
         return Trace((resolver,), inside=False, works=True)
     if way.public in addresses and way.vip:
-        return _follow_redirects(_through_vps(url, way, (resolver,)), url, way.public, way)
+        return _follow_redirects(_trace_through_vps(url, way, (resolver,)), url, way.public, way)
     return _follow_redirects(
         _request_at(url, way.client, addresses[0], way, (resolver,)), url, addresses[0], way
     )
 
 
-def _follow_redirects(found: Trace, url: str, address: str, way: Way) -> Trace:
+def _follow_redirects(request_trace: Trace, url: str, address: str, way: Way) -> Trace:
     """Return the trace of a website whose redirects loop or end in an error, or else the given one."""
-    if found.status not in http.REDIRECTS:
-        return found
+    if request_trace.status not in http.REDIRECTS:
+        return request_trace
     end = pages.follow(Pinned(way.client, address), url, way.roots, timeout=SECONDS)
     if not isinstance(end, pages.Page) or not end.dead_end:
-        return found
-    last = replace(found.hops[-1], state=AFFECTED, note=str(end))
+        return request_trace
+    last = replace(request_trace.hops[-1], state=AFFECTED, note=str(end))
     return Trace(
-        (*found.hops[:-1], last), symptom="http", status=end.response.status, url=end.url.partition("?")[0]
+        (*request_trace.hops[:-1], last),
+        symptom="http",
+        status=end.response.status,
+        url=end.url.partition("?")[0],
     )
 
 
-def _outside_the_zone(host: str, way: Way) -> Trace | None:
+def _check_outside_zone(host: str, way: Way) -> Trace | None:
     """Report a host outside the cluster's DNS zone.
 
     The cluster may serve additional zones, so its DNS server must confirm that it has no record for the host.
     """
-    asked = ((way.home, way.primary), (way.client, way.public))
-    answers = [lookup.at_server(vantage, host, server) for vantage, server in asked if server]
+    queries = ((way.home, way.primary), (way.client, way.public))
+    answers = [lookup.at_server(vantage, host, server) for vantage, server in queries if server]
     if not way.domain or () not in answers or any(isinstance(answer, tuple) and answer for answer in answers):
         return None
     message = (
@@ -137,92 +140,108 @@ def _find_missing_record(host: str, way: Way) -> Trace:
     resolver = (Link(_RESOLVER, AFFECTED, message),)
     if not (way.public and way.primary):
         return replace(
-            _broken_at((), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, message),
+            _build_failed_trace((), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, message),
             symptom="dns",
             inside=True,
         )
     secondary = lookup.at_server(way.client, host, way.public)
     if isinstance(secondary, NetworkFailure):
-        return _broken_at(resolver, _SECONDARY, rules.NAME_SERVER_SILENT, f"{way.public}: {secondary}")
+        return _build_failed_trace(
+            resolver, _SECONDARY, rules.NAME_SERVER_SILENT, f"{way.public}: {secondary}"
+        )
     if secondary:
-        return _broken_at(
+        return _build_failed_trace(
             (), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, f"{message}, although the VPS resolves it"
         )
     primary = lookup.at_server(way.home, host, way.primary)
     if isinstance(primary, tuple) and primary:
-        return _broken_at(
+        return _build_failed_trace(
             resolver, _SECONDARY, rules.ZONE_OUTDATED, f"it lacks {host}, which the primary has"
         )
-    before = (*resolver, Link(_SECONDARY, AFFECTED, "it does not have the name"))
+    previous_hops = (*resolver, Link(_SECONDARY, AFFECTED, "it does not have the name"))
     if isinstance(primary, NetworkFailure):
-        found = _broken_at(
-            before, Ref("VIP", "", way.primary), rules.NAME_SERVER_SILENT, f"the primary: {primary}"
+        request_trace = _build_failed_trace(
+            previous_hops, Ref("VIP", "", way.primary), rules.NAME_SERVER_SILENT, f"the primary: {primary}"
         )
     else:
-        found = _broken_at(
-            before, Ref("Name", "", host), rules.NAME_NOT_PUBLISHED, "the primary does not have it either"
+        request_trace = _build_failed_trace(
+            previous_hops,
+            Ref("Name", "", host),
+            rules.NAME_NOT_PUBLISHED,
+            "the primary does not have it either",
         )
-    return replace(found, symptom="dns", inside=True)
+    return replace(request_trace, symptom="dns", inside=True)
 
 
-def _through_vps(url: str, way: Way, before: tuple[Link, ...]) -> Trace:
+def _trace_through_vps(url: str, way: Way, previous_hops: tuple[Link, ...]) -> Trace:
     """Request a URL at the VPS; if that fails, tell the VPS, the tunnel and the VIP apart."""
-    place = Ref("VPS", "", way.public)
-    if not isinstance(reached := _connect(way.client, way.public, url), Connected):
-        return _broken_at(before, place, rules.NO_CONNECTION, f"from {way.client.name}: {reached}")
-    vps = Link(place, OK, str(reached))
-    at_vps = _get(way.client, way.public, url, way)
-    tunnel = _if_observable(lambda: _connect(way.vps, way.vip, url) if way.vps else None)
-    state = OK if isinstance(tunnel, Connected) or _serves(at_vps) else UNKNOWN
-    passed = (*before, vps, Link(_TUNNEL, state, str(tunnel or "")))
-    if _serves(at_vps):
-        return _judge_answer((*passed, Link(Ref("VIP", "", way.vip), OK)), at_vps)
-    at_home = _if_observable(lambda: _request_at(url, way.home, way.vip, way, passed))
-    if at_home is None:
-        return _judge_answer((*passed, Link(Ref("VIP", "", way.vip), UNKNOWN)), at_vps)
-    if at_home.cause is None and isinstance(tunnel, NetworkFailure):
+    hop_ref = Ref("VPS", "", way.public)
+    if not isinstance(connection := _connect(way.client, way.public, url), Connected):
+        return _build_failed_trace(
+            previous_hops, hop_ref, rules.NO_CONNECTION, f"from {way.client.name}: {connection}"
+        )
+    vps = Link(hop_ref, OK, str(connection))
+    vps_response = _get(way.client, way.public, url, way)
+    tunnel = _try_observe(lambda: _connect(way.vps, way.vip, url) if way.vps else None)
+    state = OK if isinstance(tunnel, Connected) or _is_served(vps_response) else UNKNOWN
+    passed = (*previous_hops, vps, Link(_TUNNEL, state, str(tunnel or "")))
+    if _is_served(vps_response):
+        return _evaluate_response((*passed, Link(Ref("VIP", "", way.vip), OK)), vps_response)
+    local_trace = _try_observe(lambda: _request_at(url, way.home, way.vip, way, passed))
+    if local_trace is None:
+        return _evaluate_response((*passed, Link(Ref("VIP", "", way.vip), UNKNOWN)), vps_response)
+    if local_trace.cause is None and isinstance(tunnel, NetworkFailure):
         message = f"the VPS cannot reach {way.vip}, which responds on the local network: {tunnel}"
         return replace(
-            _broken_at((*before, vps), _TUNNEL, rules.TUNNEL_BROKEN, message), inside=not at_home.works
+            _build_failed_trace((*previous_hops, vps), _TUNNEL, rules.TUNNEL_BROKEN, message),
+            inside=not local_trace.works,
         )
-    if at_home.works:
+    if local_trace.works:
         # Only a second failure rules out that the website has just recovered.
-        again = _get(way.client, way.public, url, way)
-        if not _serves(again):
-            return _broken_at(
-                before, place, rules.NOT_FORWARDED, f"{again}, although {way.vip} serves the host"
+        retry = _get(way.client, way.public, url, way)
+        if not _is_served(retry):
+            return _build_failed_trace(
+                previous_hops, hop_ref, rules.NOT_FORWARDED, f"{retry}, although {way.vip} serves the host"
             )
-    return at_home
+    return local_trace
 
 
-def _request_at(url: str, client: Vantage, address: str, way: Way, before: tuple[Link, ...]) -> Trace:
-    place = Ref("VIP", "", address) if address == way.vip else Ref("Address", "", address)
-    if not isinstance(reached := _connect(client, address, url), Connected):
+def _request_at(url: str, client: Vantage, address: str, way: Way, previous_hops: tuple[Link, ...]) -> Trace:
+    hop_ref = Ref("VIP", "", address) if address == way.vip else Ref("Address", "", address)
+    if not isinstance(connection := _connect(client, address, url), Connected):
         return replace(
-            _broken_at(before, place, rules.NO_CONNECTION, f"from {client.name}: {reached}"), inside=True
+            _build_failed_trace(
+                previous_hops, hop_ref, rules.NO_CONNECTION, f"from {client.name}: {connection}"
+            ),
+            inside=True,
         )
-    return _judge_answer((*before, Link(place, OK, str(reached))), _get(client, address, url, way))
+    return _evaluate_response(
+        (*previous_hops, Link(hop_ref, OK, str(connection))), _get(client, address, url, way)
+    )
 
 
-def _judge_answer(before: tuple[Link, ...], answer: Response | NetworkFailure) -> Trace:
+def _evaluate_response(previous_hops: tuple[Link, ...], answer: Response | NetworkFailure) -> Trace:
     symptom: Symptom = "http"
     if isinstance(answer, Untrusted | TlsFailed):
         symptom = "tls"
     elif isinstance(answer, TimedOut) or getattr(answer, "status", 0) == HTTPStatus.GATEWAY_TIMEOUT:
         symptom = "timeout"
-    works = _serves(answer)
+    works = _is_served(answer)
     hop = Link(_CONTROLLER, OK if works else AFFECTED, str(answer))
     return Trace(
-        (*before, hop), symptom="" if works else symptom, works=works, status=getattr(answer, "status", 0)
+        (*previous_hops, hop),
+        symptom="" if works else symptom,
+        works=works,
+        status=getattr(answer, "status", 0),
     )
 
 
-def _broken_at(before: tuple[Link, ...], place: Ref, rule: Rule, message: str) -> Trace:
-    hops = (*before, Link(place, BROKEN, message))
-    return Trace(hops, replace(Finding.of(rule, place, message), path=hops), inside=False)
+def _build_failed_trace(previous_hops: tuple[Link, ...], hop_ref: Ref, rule: Rule, message: str) -> Trace:
+    hops = (*previous_hops, Link(hop_ref, BROKEN, message))
+    return Trace(hops, replace(Finding.of(rule, hop_ref, message), path=hops), inside=False)
 
 
-def _serves(answer: Response | NetworkFailure) -> bool:
+def _is_served(answer: Response | NetworkFailure) -> bool:
     """Whether a response shows that the host is served. Ingress controllers return 404 for unknown hosts."""
     status = answer.status if isinstance(answer, Response) else HTTPStatus.NOT_FOUND
     return status != HTTPStatus.NOT_FOUND and status < HTTPStatus.INTERNAL_SERVER_ERROR
@@ -247,7 +266,7 @@ def as_proxy(node: Vantage, address: str, port: int, url: str) -> Response | Net
     return http.get(Pinned(node, address), at_pod, verify=False, headers=headers, timeout=SECONDS)
 
 
-def _if_observable(observe: Callable[[], T]) -> T | None:
+def _try_observe(observe: Callable[[], T]) -> T | None:
     try:
         return observe()
     except CannotObserve:

@@ -31,15 +31,15 @@ def behind_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[healt
 def behind_needed_objects(snapshot: Snapshot, needed: Sequence[str]) -> Iterator[health.Cause]:
     """Yield why objects that the scenario needs do not work; a workload works while it has a ready pod."""
     for ref in snapshot.objects:
-        if ref.is_among(needed) and not (ref.kind in WORKLOADS and _ready_pods(snapshot, ref)):
+        if ref.is_among(needed) and not (ref.kind in WORKLOADS and _count_ready_pods(snapshot, ref)):
             for cause in flattened(health.trace(snapshot, ref)):
                 if cause.certainty == "cause" and cause.finding and not cause.finding.latent:
                     yield cause
 
 
-def flattened(walked: health.Cause) -> list[health.Cause]:
+def flattened(root_cause: health.Cause) -> list[health.Cause]:
     """Return all causes of an analysis, omitting those that only repeat that another object is missing."""
-    by_finding = {cause.finding: cause for cause in (walked, *walked.others) if cause.finding}
+    by_finding = {cause.finding: cause for cause in (root_cause, *root_cause.others) if cause.finding}
     # Kubernetes quotes the name: secret "wiki" not found
     missing = [f'"{finding.object.name}"' for finding in by_finding if finding.rule is NOT_FOUND]
     return [
@@ -49,15 +49,15 @@ def flattened(walked: health.Cause) -> list[health.Cause]:
     ]
 
 
-def traced(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link] = ()) -> Finding:
+def traced(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link] = ()) -> Finding:
     """Convert a root cause to a finding. `hops` are the network hops before the first object.
 
     A warning counts like any other finding here, because the failure on its path confirms it.
     """
-    finding = walked.finding or Finding(walked.start, "Unknown")
+    finding = root_cause.finding or Finding(root_cause.start, "Unknown")
     # Quote the product's own error before the list of objects that refer to a missing object.
     quoting = sorted(
-        (finding, *reversed(walked.symptoms)), key=lambda link: link.rule in {NOT_FOUND, KEY_NOT_FOUND}
+        (finding, *reversed(root_cause.symptoms)), key=lambda link: link.rule in {NOT_FOUND, KEY_NOT_FOUND}
     )
     under_way = finding.rule is not None and finding.reason in finding.rule.under_way
     return Finding(
@@ -65,9 +65,9 @@ def traced(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link] = ()) 
         finding.reason,
         finding.message,
         finding.remediation,
-        suspect=walked.certainty != "cause" or under_way,
-        change=str(walked.change or ""),
-        path=path_of(snapshot, walked, hops),
+        suspect=root_cause.certainty != "cause" or under_way,
+        change=str(root_cause.change or ""),
+        path=path_of(snapshot, root_cause, hops),
         rule=finding.rule,
     ).quoting(*{str(quote): quote for link in quoting for quote in link.evidence}.values())
 
@@ -84,20 +84,22 @@ def explained(snapshot: Snapshot, finding: Finding, hops: Sequence[Link] = ()) -
     return traced(snapshot, health.explain(snapshot, finding), hops)
 
 
-def path_of(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link]) -> tuple[Link, ...]:
+def path_of(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link]) -> tuple[Link, ...]:
     """Return the hops of the network, then the objects; only the last one is broken."""
-    reasons = {finding.object: finding.reason for finding in (*walked.symptoms, walked.finding) if finding}
+    reasons = {
+        finding.object: finding.reason for finding in (*root_cause.symptoms, root_cause.finding) if finding
+    }
     path = [replace(hop, state=AFFECTED) if hop.state == BROKEN else hop for hop in hops]
-    for ref in walked.path:
+    for ref in root_cause.path:
         if ref.kind == "Host" and hops and ref not in reasons:
             continue
-        if walked.finding and ref == walked.finding.object:
+        if root_cause.finding and ref == root_cause.finding.object:
             state = BROKEN
         elif ref in reasons:
             state = AFFECTED
         else:
-            state = OK if walked.finding else UNKNOWN
-        ready = _ready_pods(snapshot, ref) if ref.kind in WORKLOADS else None
+            state = OK if root_cause.finding else UNKNOWN
+        ready = _count_ready_pods(snapshot, ref) if ref.kind in WORKLOADS else None
         path.append(Link(ref, state, reasons.get(ref, ""), ready))
     return tuple(path)
 
@@ -112,6 +114,6 @@ def inspection(snapshot: Snapshot, suspect: Finding) -> str:
     return f"Run `{ref.kubectl('describe')}`{logs}."
 
 
-def _ready_pods(snapshot: Snapshot, workload: Ref) -> int:
+def _count_ready_pods(snapshot: Snapshot, workload: Ref) -> int:
     status = part(snapshot.get(workload), "status")
     return int(status.get("readyReplicas") or status.get("numberReady") or 0)

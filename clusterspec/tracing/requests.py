@@ -46,39 +46,49 @@ def in_the_objects(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
     unaccepted = gateways.unaccepted(snapshot, failure.host, failure.path.route)
     reached = () if unaccepted else [backend.service for backend in failure.path.backends]
     # Root-cause analysis follows every backend of a Gateway API route, regardless of the path.
-    elsewhere = {service for service in failure.host.services if service not in reached}
-    walked = _confirmed(snapshot, failure.url, failure.symptom)
-    found = [cause for cause in walked if elsewhere.isdisjoint(link.subject for link in cause.path)]
-    if not found and unaccepted:
-        found = [objects.explained(snapshot, unaccepted)]
-    if not found and failure.symptom in {"http", "timeout"}:
-        found = [
-            cause for needed in _needed(snapshot, failure.path) for cause in _confirmed(snapshot, needed)
+    other_backends = {service for service in failure.host.services if service not in reached}
+    candidates = _find_confirmed_causes(snapshot, failure.url, failure.symptom)
+    causes = [cause for cause in candidates if other_backends.isdisjoint(link.subject for link in cause.path)]
+    if not causes and unaccepted:
+        causes = [objects.explained(snapshot, unaccepted)]
+    if not causes and failure.symptom in {"http", "timeout"}:
+        causes = [
+            cause
+            for needed in _list_auth_services(snapshot, failure.path)
+            for cause in _find_confirmed_causes(snapshot, needed)
         ]
-    return [with_way(cause, failure) for cause in found]
+    return [with_way(cause, failure) for cause in causes]
 
 
 def at_the_entrance(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
     """Return the confirmed causes at a host's Gateways or at its controller's load balancers."""
-    gates = [gateway for gateway in failure.host.gateways if gateway.kind == "Gateway"]
-    services = [service for gate in (*gates, failure.path.route) for service in entrances(snapshot, gate)]
-    found = [cause for start in dict.fromkeys((*gates, *services)) for cause in _confirmed(snapshot, start)]
-    if not found and gateways.unaccepted(snapshot, failure.host, failure.path.route):
+    gateway_refs = [gateway for gateway in failure.host.gateways if gateway.kind == "Gateway"]
+    services = [
+        service
+        for entry_point in (*gateway_refs, failure.path.route)
+        for service in entrances(snapshot, entry_point)
+    ]
+    causes = [
+        cause
+        for start in dict.fromkeys((*gateway_refs, *services))
+        for cause in _find_confirmed_causes(snapshot, start)
+    ]
+    if not causes and gateways.unaccepted(snapshot, failure.host, failure.path.route):
         return in_the_objects(snapshot, failure)
-    return [with_way(cause, failure, connected=False) for cause in found]
+    return [with_way(cause, failure, connected=False) for cause in causes]
 
 
 def suspects(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
     """Return unconfirmed possible causes of a failed request, such as a NetworkPolicy."""
-    walked = objects.flattened(health.trace(snapshot, failure.url, failure.symptom))
-    return [objects.traced(snapshot, cause) for cause in walked if cause.certainty == "suspect"]
+    candidates = objects.flattened(health.trace(snapshot, failure.url, failure.symptom))
+    return [objects.traced(snapshot, cause) for cause in candidates if cause.certainty == "suspect"]
 
 
-def _confirmed(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> list[Finding]:
+def _find_confirmed_causes(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> list[Finding]:
     return [cause for cause in objects.behind(snapshot, start, symptom) if not cause.suspect]
 
 
-def _needed(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
+def _list_auth_services(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
     """Yield a path's authentication Services, which root-cause analysis treats as optional."""
     backends = {backend.service for backend in path.backends}
     for guard in path.logins:
@@ -90,19 +100,20 @@ def _needed(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
 def with_way(cause: Finding, failure: FailedRequest, *behind: Ref, connected: bool = True) -> Finding:
     """Add the failed request and its path to a cause. `behind` lists the objects after the route."""
     endpoint, path = failure.endpoint, failure.path
-    way = [
+    network_links = [
         Link(Ref("Name", "", endpoint.name), OK, f"resolves to {endpoint.address}"),
         Link(failure.address, OK if connected else AFFECTED, f"port {endpoint.port}"),
     ]
     same_protocol = (listener for listener in path.listeners if listener.tls == endpoint.tls)
     if (listener := next(same_protocol, next(iter(path.listeners), None))) and listener.gateway:
-        way.append(Link(listener.gateway, OK))
-        way += [Link(Ref("Listener", "", listener.name), OK)] if listener.name else []
-    walked = [link for link in cause.path if link.subject.kind != "Host"]
-    further = walked or [Link(ref, OK) for ref in (path.route, *behind)]
-    links = {link.subject: link for link in (*way, *further)}
+        network_links.append(Link(listener.gateway, OK))
+        network_links += [Link(Ref("Listener", "", listener.name), OK)] if listener.name else []
+    traced_links = [link for link in cause.path if link.subject.kind != "Host"]
+    object_links = traced_links or [Link(ref, OK) for ref in (path.route, *behind)]
+    links = {link.subject: link for link in (*network_links, *object_links)}
     before = takewhile(lambda link: link.subject != cause.object, links.values())
     broken = next(
-        (link for link in walked if link.subject == cause.object), Link(cause.object, BROKEN, cause.reason)
+        (link for link in traced_links if link.subject == cause.object),
+        Link(cause.object, BROKEN, cause.reason),
     )
     return replace(cause, path=(*before, broken), symptom=failure.symptom).quoting(str(failure))

@@ -24,7 +24,7 @@ _CLIENT_IS_MISREGISTERED = re.compile(
 """Errors of OAuth, such as "Invalid scopes: email groups" or "oauth2: unauthorized_client"."""
 _LASTING_SECONDS = 60.0
 """A repeating failure older than this is assumed to persist."""
-_MOST_OTHERS = 50
+_MAX_OTHER_PROBLEMS = 50
 
 
 def trace(
@@ -34,18 +34,18 @@ def trace(
 
     snapshot: None if the API does not answer. needed: patterns of the objects without which the scenario fails.
     """
-    found = [*_refused_logins(failure)]
+    causes = [*_refused_logins(failure)]
     if network is not None:
         urls = failed_step.urls(failure, snapshot)
         by_url = at_once(lambda url: websites.causes(url, failure, snapshot, network), urls)
-        found += (cause for behind in by_url.values() for cause in behind)
+        causes += (cause for url_causes in by_url.values() for cause in url_causes)
     if snapshot is not None:
-        found += _of_objects(failure, snapshot, needed)
-        found = [_with_safe_advice(cause, snapshot) for cause in found]
-    return _distinct(_without_the_explained(found))
+        causes += _trace_objects(failure, snapshot, needed)
+        causes = [_with_safe_advice(cause, snapshot) for cause in causes]
+    return _deduplicate(_drop_explained(causes))
 
 
-def with_paths(handed: Iterable[Finding], snapshot: Snapshot) -> tuple[Finding, ...]:
+def with_paths(step_findings: Iterable[Finding], snapshot: Snapshot) -> tuple[Finding, ...]:
     """Return the findings of a step, each with the path from its symptoms and the change before it, if it has them."""
     roots = {
         root: root for root in (objects.traced(snapshot, root) for root in snapshot.derived(health.roots))
@@ -57,11 +57,11 @@ def with_paths(handed: Iterable[Finding], snapshot: Snapshot) -> tuple[Finding, 
         source = finding if finding.path else root
         return replace(finding, path=source.path, change=source.change, evidence=evidence)
 
-    return tuple(map(with_path, handed))
+    return tuple(map(with_path, step_findings))
 
 
 def beyond_the_visitor(
-    found: Sequence[Finding], failure: Failure, snapshot: Snapshot | None, network: Network | None
+    causes: Sequence[Finding], failure: Failure, snapshot: Snapshot | None, network: Network | None
 ) -> tuple[Finding, ...]:
     """Return the findings about published hosts, each replaced by its deeper causes if it has any.
 
@@ -69,47 +69,47 @@ def beyond_the_visitor(
     name servers, and the pods from their nodes.
     """
     traced: list[Finding] = []
-    for own in found:
+    for original in causes:
         deeper = [
             other
-            for host in (own.affects if own.shallow else ())
+            for host in (original.affects if original.shallow else ())
             for other in (websites.causes(f"https://{host}/", failure, snapshot, network) if network else ())
-            if other.affects and not other.suspect and other.rule not in {ERROR_ANSWER, own.rule}
+            if other.affects and not other.suspect and other.rule not in {ERROR_ANSWER, original.rule}
         ]
-        traced += deeper or [own]
-    return _distinct(traced)
+        traced += deeper or [original]
+    return _deduplicate(traced)
 
 
 def other_problems(
-    snapshot: Snapshot, found: Sequence[Finding], accepted: Iterable[Acceptance] = ()
+    snapshot: Snapshot, causes: Sequence[Finding], accepted: Iterable[Acceptance] = ()
 ) -> tuple[Finding, ...]:
     """Return the problems off the paths of these causes that are not accepted, without their evidence."""
-    named = {cause.object for cause in found} | {link.subject for cause in found for link in cause.path}
+    named = {cause.object for cause in causes} | {link.subject for cause in causes for link in cause.path}
     problems = [
         root.finding for root in snapshot.derived(health.roots) if root.finding and _is_a_problem(root)
     ]
     unaccepted = health.accept(problems, accepted, snapshot.taken.date()).open
-    others = [finding for finding in unaccepted if finding.object not in named][:_MOST_OTHERS]
+    others = [finding for finding in unaccepted if finding.object not in named][:_MAX_OTHER_PROBLEMS]
     return tuple(Finding(other.object, other.reason, other.message, rule=other.rule) for other in others)
 
 
 def for_good(failure: Failure, snapshot: Snapshot, needed: Sequence[str], within: float) -> str | None:
     """Return why a wait of `within` seconds cannot succeed; None if it still can."""
-    found = [
+    causes = [
         *objects.behind_needed_objects(snapshot, needed),
         *objects.behind_named_objects(failure, snapshot),
     ]
     if failure.asked == "page" and not failure.signs_in:
         for url in failed_step.urls(failure, snapshot):
-            found += objects.flattened(health.trace(snapshot, url, "http"))
-    for cause in found:
+            causes += objects.flattened(health.trace(snapshot, url, "http"))
+    for cause in causes:
         # The scenario's own objects may be meant to fail.
-        ours = any(map(failed_step.is_ours, cause.path))
+        is_from_scenario = any(map(failed_step.is_ours, cause.path))
         if (
             cause.finding
             and cause.certainty == "cause"
-            and not ours
-            and _stays(cause.finding, snapshot, within)
+            and not is_from_scenario
+            and _will_persist(cause.finding, snapshot, within)
         ):
             return str(cause.finding)
     return None
@@ -120,7 +120,7 @@ def _is_a_problem(root: health.Cause) -> bool:
     return any(finding.level == "problem" for finding in (root.finding, *root.symptoms) if finding)
 
 
-def _stays(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> bool:
+def _will_persist(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> bool:
     """Whether a finding will outlast a wait. A warning never ends one: the wait has not failed yet."""
     if finding.level == "warning" or finding.latent or finding.young:
         return False
@@ -131,7 +131,7 @@ def _stays(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> bool:
     return age > (_LASTING_SECONDS if rule and rule.repeats else max(wait_seconds, _LASTING_SECONDS))
 
 
-def _of_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) -> list[Finding]:
+def _trace_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) -> list[Finding]:
     outages = [objects.traced(snapshot, cause) for cause in objects.behind_needed_objects(snapshot, needed)]
     named = [objects.traced(snapshot, cause) for cause in objects.behind_named_objects(failure, snapshot)]
     # An unreconciled object is not a separate cause while its controller is down.
@@ -161,23 +161,23 @@ def _with_safe_advice(cause: Finding, snapshot: Snapshot) -> Finding:
     return replace(cause, remediation=objects.inspection(snapshot, cause))
 
 
-def _without_the_explained(found: list[Finding]) -> list[Finding]:
+def _drop_explained(causes: list[Finding]) -> list[Finding]:
     """If there is a conclusive cause, keep suspects and rejected logins only for still unexplained hosts."""
-    conclusive = [cause for cause in found if cause.conclusive]
+    conclusive = [cause for cause in causes if cause.conclusive]
     if not conclusive:
-        return found
+        return causes
     explained = {host for cause in conclusive for host in cause.affects}
     return [
         cause
-        for cause in found
+        for cause in causes
         if not (cause.suspect or cause.rule is LOGIN_REFUSED) or not explained.issuperset(cause.affects)
     ]
 
 
-def _distinct(found: Iterable[Finding]) -> tuple[Finding, ...]:
+def _deduplicate(causes: Iterable[Finding]) -> tuple[Finding, ...]:
     """Return one cause for each object and reason, with all that it affects; the confirmed ones first."""
     merged: dict[Finding, Finding] = {}
-    for cause in sorted(found, key=lambda cause: cause.suspect):
+    for cause in sorted(causes, key=lambda cause: cause.suspect):
         first = merged.get(cause, cause)
         merged[cause] = replace(first, affects=tuple(dict.fromkeys(first.affects + cause.affects)))
     return tuple(merged.values())

@@ -28,7 +28,7 @@ from clusterspec.tracing import answers, gateways, objects
 from clusterspec.tracing.failed_step import Failure
 from clusterspec.tracing.hops import Trace
 
-_MOST_PODS = 3
+_MAX_PODS = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,28 +68,32 @@ class _Request:
 
 def causes(url: str, failure: Failure, snapshot: Snapshot | None, network: Network) -> list[Finding]:
     """Return the causes or the suspects of one URL. snapshot: None if the API does not answer."""
-    request = _Request(url, _repeat(url, failure, network), network)
-    return [replace(cause, symptom=request.trace.symptom) for cause in _causes(request, failure, snapshot)]
+    request = _Request(url, _repeat_request(url, failure, network), network)
+    return [
+        replace(cause, symptom=request.trace.symptom) for cause in _find_causes(request, failure, snapshot)
+    ]
 
 
-def _causes(request: _Request, failure: Failure, snapshot: Snapshot | None) -> list[Finding]:
+def _find_causes(request: _Request, failure: Failure, snapshot: Snapshot | None) -> list[Finding]:
     trace, broken_hop = request.trace, request.broken_hop
     if not trace.inside:
         if broken_hop and snapshot and broken_hop.rule is HOST_OUTSIDE_ZONE:
-            return _at_its_routes(broken_hop, request.host, snapshot)
+            return _attribute_to_routes(broken_hop, request.host, snapshot)
         return [broken_hop] if broken_hop else []
-    found, path = _in_the_cluster(request, snapshot) if snapshot else ([], request.hops)
+    findings, path = _trace_in_cluster(request, snapshot) if snapshot else ([], request.hops)
     # If the website responds, findings behind it are not proven to break it.
-    doubtful = trace.works and failure.asked != "certificate" and not failure.saw_server_error
-    found = [replace(cause, affects=request.down, suspect=cause.suspect or doubtful) for cause in found]
+    is_uncertain = trace.works and failure.asked != "certificate" and not failure.saw_server_error
+    findings = [
+        replace(cause, affects=request.down, suspect=cause.suspect or is_uncertain) for cause in findings
+    ]
     # A mere suspect does not replace an observed failure.
     name_fails = broken_hop is not None and trace.symptom == "dns"
-    if request.down and (not found or (name_fails and _only_suspects(found))):
-        found.append(broken_hop or _unexplained_error(request, path))
-    return found
+    if request.down and (not findings or (name_fails and _has_only_suspects(findings))):
+        findings.append(broken_hop or _unexplained_error(request, path))
+    return findings
 
 
-def _repeat(url: str, failure: Failure, network: Network) -> Trace:
+def _repeat_request(url: str, failure: Failure, network: Network) -> Trace:
     """Trace a URL again, and interpret the result according to what the scenario checked."""
     try:
         trace = network.trace(url)
@@ -109,30 +113,34 @@ def _repeat(url: str, failure: Failure, network: Network) -> Trace:
     return trace
 
 
-def _in_the_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Finding], tuple[Link, ...]]:
+def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Finding], tuple[Link, ...]]:
     """Return what the objects behind the host show, and the path of the request through them."""
     trace, broken_hop = request.trace, request.broken_hop
-    walked = health.trace(snapshot, request.url, trace.symptom)
-    path = objects.path_of(snapshot, walked, request.hops)
-    found = [objects.traced(snapshot, cause, request.hops) for cause in objects.flattened(walked)]
-    if request.down and _only_suspects(found) and (unaccepted := _unaccepted(request, snapshot)):
+    root_cause = health.trace(snapshot, request.url, trace.symptom)
+    path = objects.path_of(snapshot, root_cause, request.hops)
+    findings = [objects.traced(snapshot, cause, request.hops) for cause in objects.flattened(root_cause)]
+    if (
+        request.down
+        and _has_only_suspects(findings)
+        and (unaccepted := _check_route_accepted(request, snapshot))
+    ):
         return unaccepted, path
     if broken_hop and trace.symptom != "dns":
         # The request has not got as far as the application.
-        found = [cause for cause in found if not _is_behind_controller(cause, snapshot)]
+        findings = [cause for cause in findings if not _is_behind_controller(cause, snapshot)]
     elif broken_hop and broken_hop.rule is NAME_NOT_PUBLISHED:
         # The DNS servers responded, so their Services are not suspects.
-        found = [cause for cause in found if not cause.suspect]
+        findings = [cause for cause in findings if not cause.suspect]
         for finding in answers.ingress_class_findings(snapshot, request.host):
-            found.append(objects.explained(snapshot, finding, request.hops))
-    elif request.down and trace.symptom not in {"dns", "tls"} and _only_suspects(found):
-        found = _by_connecting_to_pods(request, snapshot, found, path)
-        if _only_suspects(found):
-            found = _by_asking_a_pod(request, snapshot, found, walked.path)
-    return found, path
+            findings.append(objects.explained(snapshot, finding, request.hops))
+    elif request.down and trace.symptom not in {"dns", "tls"} and _has_only_suspects(findings):
+        findings = _test_pod_connections(request, snapshot, findings, path)
+        if _has_only_suspects(findings):
+            findings = _test_pod_response(request, snapshot, findings, root_cause.path)
+    return findings, path
 
 
-def _unaccepted(request: _Request, snapshot: Snapshot) -> list[Finding]:
+def _check_route_accepted(request: _Request, snapshot: Snapshot) -> list[Finding]:
     """Return the route that would get the request, if no listener accepts it."""
     host = host_named(published_hosts(snapshot), request.host)
     rule = host.path_for(urlsplit(request.url).path or "/") if host else None
@@ -140,8 +148,8 @@ def _unaccepted(request: _Request, snapshot: Snapshot) -> list[Finding]:
     return [objects.explained(snapshot, finding, request.hops)] if finding else []
 
 
-def _only_suspects(found: list[Finding]) -> bool:
-    return all(cause.suspect for cause in found)
+def _has_only_suspects(findings: list[Finding]) -> bool:
+    return all(cause.suspect for cause in findings)
 
 
 def _unexplained_error(request: _Request, path: tuple[Link, ...]) -> Finding:
@@ -150,7 +158,7 @@ def _unexplained_error(request: _Request, path: tuple[Link, ...]) -> Finding:
     return replace(error, suspect=True, affects=request.down, path=path)
 
 
-def _at_its_routes(broken_hop: Finding, host: str, snapshot: Snapshot) -> list[Finding]:
+def _attribute_to_routes(broken_hop: Finding, host: str, snapshot: Snapshot) -> list[Finding]:
     """Attribute a host outside the DNS zone to the Ingresses and routes that declare it."""
     hops = tuple(replace(hop, state=AFFECTED) for hop in broken_hop.path)
     return [
@@ -172,12 +180,12 @@ def _is_behind_controller(cause: Finding, snapshot: Snapshot) -> bool:
     }
 
 
-def _by_connecting_to_pods(
+def _test_pod_connections(
     request: _Request, snapshot: Snapshot, suspects: list[Finding], path: tuple[Link, ...]
 ) -> list[Finding]:
     """Connect to the ready pods from their own nodes, which no NetworkPolicy filters."""
     outcomes: dict[str, Connected | NetworkFailure] = {}
-    for pod, address, port in health.backends(snapshot, request.url)[:_MOST_PODS]:
+    for pod, address, port in health.backends(snapshot, request.url)[:_MAX_PODS]:
         with contextlib.suppress(CannotObserve, LookupError):
             node = snapshot.get(pod)["spec"]["nodeName"]
             outcomes[f"{pod} at port {port}"] = request.network.dial(node, address, port)
@@ -195,7 +203,7 @@ def _by_connecting_to_pods(
     return suspects
 
 
-def _by_asking_a_pod(
+def _test_pod_response(
     request: _Request, snapshot: Snapshot, suspects: list[Finding], path: tuple[Ref, ...]
 ) -> list[Finding]:
     """Send the request directly to a pod, whose response may reveal the cause or confirm a suspect."""
@@ -207,10 +215,10 @@ def _by_asking_a_pod(
         return suspects
     before = path[: path.index(finding.object)] if finding.object in path else ()
     # A broken dependency is a more specific cause than the failing pod.
-    doubtful = bool(suspects) and finding.rule is ERROR_ANSWER
-    walked = health.explain(snapshot, replace(finding, suspect=finding.suspect or doubtful))
-    found = [
+    is_uncertain = bool(suspects) and finding.rule is ERROR_ANSWER
+    root_cause = health.explain(snapshot, replace(finding, suspect=finding.suspect or is_uncertain))
+    findings = [
         objects.traced(snapshot, replace(cause, path=(*before, *cause.path)), request.hops)
-        for cause in objects.flattened(walked)
+        for cause in objects.flattened(root_cause)
     ]
-    return [*suspects, *found] if doubtful else found
+    return [*suspects, *findings] if is_uncertain else findings
