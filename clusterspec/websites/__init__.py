@@ -1,1 +1,1 @@
-"""Asks the hosts that a cluster publishes, as a visitor without an account, and traces what fails."""
+"""Check a cluster's published hosts as an anonymous visitor, and trace any failures."""

@@ -1,4 +1,4 @@
-"""It is the application that answers for every published host, at every address."""
+"""Check that the application itself responds for every published host at every IP address."""
 
 from __future__ import annotations
 
@@ -41,11 +41,11 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield the results of each address of a host, and of its paths that lead to other Services."""
     name, visits = survey.names[host.name], survey.visits[host.name]
     if not name.addresses:
-        yield Undecided(host.name, "their names do not resolve", blocked=True)
+        yield Undecided(host.name, "the hostname does not resolve", blocked=True)
     for address in (address for address in name.addresses if address not in visits):
         version = "IPv6" if ":" in address else "IPv4"
         yield Undecided(
-            host.name, f"{name.vantage.name} has no route to their {version} address", blocked=True
+            host.name, f"{name.vantage.name} has no route to the host's {version} address", blocked=True
         )
     by_address = {address: list(_of_visit(survey, host, visit)) for address, visit in visits.items()}
     working = [address for address, results in by_address.items() if not any(map(_is_problem, results))]
@@ -67,11 +67,11 @@ def _is_problem(result: Result) -> bool:
 
 
 def _of_one_address(host: PublishedHost, visit: Visit, cause: Finding, working: Sequence[str]) -> Finding:
-    """While another address serves the host, its route and pods are not to blame."""
+    """Blame one IP address: while another address serves the host, the route and pods are not at fault."""
     endpoint = visit.endpoint
     seen = described(visit.failure or visit.answer or TimedOut())
     rule = NO_CONNECTION if visit.no_connection else ERROR_ANSWER if visit.failure else DEFAULT_PAGE
-    message = f"{host.name} works at {', '.join(working)}, and not at {endpoint}: {seen}"
+    message = f"{host.name} works at {', '.join(working)}, but not at {endpoint}: {seen}"
     found = Finding.of(rule, Ref("Address", "", endpoint.address), message, *cause.evidence[-1:])
     found = with_way(found, FailedRequest(host, endpoint, host.served[0], seen))
     advice = "Serve the host at this address too, or take the address out of its DNS records."
@@ -79,7 +79,7 @@ def _of_one_address(host: PublishedHost, visit: Visit, cause: Finding, working: 
 
 
 def _further_paths(host: PublishedHost) -> list[Path]:
-    """Return one path for each other route, and each other set of backends and guards in it."""
+    """Return one path per combination of route, backends and access controls, except the front page's."""
     front = front_page(host)[0]
     distinct = {(front.route, front.backends, front.guards): front} if front else {}
     for path in sorted(host.served, key=lambda path: len(path.value)):
@@ -101,7 +101,7 @@ def _of_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[Res
     else:
         yield Kept(host.name, f"{endpoint} accepts a connection")
         yield Undecided(
-            host.name, "no plain GET reaches their applications, so only the connection was tried"
+            host.name, "only the connection was tested, because no plain GET reaches the application"
         )
     if visit.earlier is not None and visit.failure is None:
         message = f"the first of two requests to {endpoint} failed: {described(visit.earlier)}"
@@ -115,19 +115,19 @@ def _without_connection(survey: Survey, failure: FailedRequest) -> Iterator[Resu
         return
     may_be_elsewhere = is_private(endpoint.address) and not ip_address(endpoint.address).is_loopback
     if may_be_elsewhere and endpoint.vantage is survey.visitor.workstation and not survey.is_at_home:
-        why = f"their addresses are private, and {endpoint.vantage.name} reaches no such address"
+        why = f"the address is private, and {endpoint.vantage.name} cannot reach any private address"
         yield Undecided(host.name, why, blocked=True)
         return
     message = f"port {endpoint.port}, from {endpoint.vantage.name}: {failure.seen}"
     cause = Finding.of(NO_CONNECTION, Ref("Address", "", endpoint.address), message)
     if own := _accepting_address(survey, failure):
-        advice = f"Point the record of {host.name} to {own}, or make {endpoint.address} forward to it."
-        cause = replace(cause, message=f"{message}; the cluster itself accepts at {own}", remediation=advice)
+        advice = f"Point the DNS record of {host.name} to {own}, or make {endpoint.address} forward to it."
+        cause = replace(cause, message=f"{message}; the cluster itself accepts connections at {own}", remediation=advice)
     yield with_way(cause, failure, connected=False)
 
 
 def _accepting_address(survey: Survey, failure: FailedRequest) -> str:
-    """Return the load balancer of a host, if that accepts a connection and its name leads elsewhere."""
+    """Return the host's load balancer address if it accepts connections but DNS points elsewhere."""
     workstation = survey.visitor.workstation
     for address in failure.host.addresses[:1]:
         if address not in survey.names[failure.host.name].addresses and has_route(workstation, address):
@@ -152,11 +152,11 @@ def _of_answer(
     if wants_certificate or (
         demands - {"login"} and HTTPStatus.BAD_REQUEST <= status <= HTTPStatus.FORBIDDEN
     ):
-        yield Undecided(host.name, "they admit only certain addresses or client certificates")
+        yield Undecided(host.name, "access is restricted by IP address or client certificate")
     elif is_idle(survey.snapshot, path):
-        yield Undecided(host.name, "their workloads are idle on purpose")
+        yield Undecided(host.name, "the workload is intentionally idle")
     elif isinstance(answer, Page) and urlsplit(answer.url).hostname != host.name and not answer.loops:
-        # What the other host answers is judged there.
+        # The host that the redirect leads to is checked separately.
         yield kept
     elif not isinstance(answer, Page) or fails(answer):
         yield from _of_error(survey, failure, answer)
@@ -184,27 +184,27 @@ def _of_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterato
     pod = survey.pod(failure.endpoint, path) if path.protocol == "http" and failure.symptom != "tls" else None
     misleads = isinstance(answer, Page) and (answer.loops or leads_inside(answer))
     direct = _directly(pod, answer) if pod else None
-    evidence = [f"{pod}, asked directly: {described(direct or pod.front)}"] if pod else []
+    evidence = [f"{pod}, requested directly: {described(direct or pod.front)}"] if pod else []
     rule = REDIRECT_LOOP if misleads else ERROR_ANSWER
     if pod and direct and (direct.status in REDIRECTS if misleads else _has_status(answer, direct.status)):
         message = f"its ready pod itself answers {failure.seen}"
         cause = answers.of_pod(snapshot, pod.ref, message, *evidence, rule=rule)
-        # Only at its front page must an application answer a plain GET.
+        # Only the front page is required to accept a plain GET.
         cause = replace(cause, level="problem" if path.sample == "/" else "warning")
         yield with_way(cause, failure, pod.service, pod.ref)
     elif pod and not direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
-        message = f"its ready pods do not answer by HTTP at its targetPort {pod.endpoint.port}"
+        message = f"its ready pods do not respond to HTTP on its targetPort {pod.endpoint.port}"
         yield with_way(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
     elif doubtful := list(_suspects(snapshot, failure, pod_answers=direct is not None)):
         yield from (with_way(cause.quoting(*evidence), failure) for cause in doubtful)
     else:
         although = f", although its pod answers {described(direct)}" if direct else ""
-        cause = Finding.of(rule, path.route, f"{failure.url} gives {failure.seen}{although}", *evidence)
+        cause = Finding.of(rule, path.route, f"{failure.url} returns {failure.seen}{although}", *evidence)
         if direct or not path.backends:
             advice = "Check its filters and annotations, and read the log of its controller."
             if direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
                 advice = (
-                    f"The pod was asked at its loopback: make sure that it listens on every address. {advice}"
+                    f"The pod was tested on its loopback address; make sure that it listens on all addresses. {advice}"
                 )
             yield with_way(replace(cause, remediation=advice), failure)
         else:
@@ -212,7 +212,7 @@ def _of_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterato
 
 
 def _suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answers: bool) -> Iterator[Finding]:
-    """Yield what may break a request. A pod that answers by itself confirms some of it, and clears some."""
+    """Yield possible causes of a failed request. A direct pod response confirms some and rules out others."""
     path = failure.path
     guards = {guard.object for guard in path.logins if guard.object != path.route}
     for cause in requests.suspects(snapshot, failure):
@@ -230,7 +230,7 @@ def _has_status(answer: Answer, status: int) -> bool:
 
 
 def _of_another_server(survey: Survey, failure: FailedRequest, page: Page) -> Iterator[Result]:
-    """Yield why an answer that is no error is not the application's; nothing if it is."""
+    """Report a response that comes from a server other than the application, such as a default backend."""
     snapshot, host, path, response = survey.snapshot, failure.host, failure.path, page.response
     is_refusal = response.status >= HTTPStatus.BAD_REQUEST
     if gateways.unaccepted(snapshot, host, path.route):
@@ -251,14 +251,14 @@ def _of_another_server(survey: Survey, failure: FailedRequest, page: Page) -> It
             is_suspicious and response.status == HTTPStatus.NOT_FOUND
         )
         if is_default and not path.rewrites and path.sample == "/":
-            message = f"{failure.url} gives {failure.seen}, with what looks like the proxy's own page"
+            message = f"{failure.url} returns {failure.seen}, with what looks like the proxy's own page"
             yield with_way(Finding.of(DEFAULT_PAGE, path.route, message, level="warning"), failure)
             yield Undecided(host.name, NOT_ASKED)
     elif response.status in _REFUSALS:
-        yield Undecided(host.name, "something in front of their applications refuses this visitor")
+        yield Undecided(host.name, "a proxy or firewall in front of the application rejects this client")
     elif is_suspicious or (is_refusal and direct.status < HTTPStatus.BAD_REQUEST) or _is_static(pod, direct):
         other = "another page" if direct.status == response.status else described(direct)
-        message = f"{failure.url} gives {failure.seen}, and its pod answers {other}"
+        message = f"{failure.url} returns {failure.seen}, but its pod answers {other}"
         rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
         is_sure = is_suspicious or (is_refusal and direct.status < HTTPStatus.BAD_REQUEST)
         yield with_way(
@@ -266,7 +266,7 @@ def _of_another_server(survey: Survey, failure: FailedRequest, page: Page) -> It
                 rule,
                 path.route,
                 message,
-                f"{pod} was asked directly",
+                f"{pod} was requested directly",
                 level="problem" if is_sure else "warning",
             ),
             failure,
@@ -274,7 +274,7 @@ def _of_another_server(survey: Survey, failure: FailedRequest, page: Page) -> It
 
 
 def _directly(pod: Pod, page: Answer) -> Response | None:
-    """Return the pod's own answer to the last request of a page."""
+    """Repeat a page's last request directly at the pod and return the response."""
     if isinstance(page, Page) and page.redirects:
         return pod.ask(urlsplit(page.url)._replace(scheme="", netloc="").geturl())
     return pod.front if isinstance(pod.front, Response) else None
@@ -286,7 +286,7 @@ def _is_static(pod: Pod, direct: Response) -> bool:
 
 
 def _is_shared(survey: Survey, host: PublishedHost, response: Response) -> bool:
-    """Whether a host with other Services has the very same page, as a default backend gives it."""
+    """Whether a host with different Services returns the identical page, which suggests a default backend."""
     others = (other for other in survey.hosts.values() if {*other.services}.isdisjoint(host.services))
     pages = (
         visit.answer for other in others if other is not host for visit in survey.visits[other.name].values()

@@ -1,4 +1,4 @@
-"""What is kept of the published hosts: their routes, the guards of each path, and which are internal."""
+"""Record the baseline of published hosts: routes, access controls per path, and internal hosts."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ _BACKUPS = {
     "velero.io": {"Schedule": "schedules"},
     "k8up.io": {"Schedule": "schedules"},
 }
-"""Like a CronJob, these are missed by nothing when they are gone."""
+"""Backup schedules. As with CronJobs, nothing fails when one is deleted, so the baseline tracks them."""
 
 
 def held(api: Api) -> Settings:
-    """Return `holdings.held`, with the routes and the schedules of backups. Raises CannotObserve."""
+    """Return the cluster's baseline, extended with routes and backup schedules. Raises CannotObserve."""
     found = routes.routing(api, {**routes.PLURALS, **_BACKUPS})
     kept = {name: dict(values) for name, values in holdings.held(api).items()}
     watched = {*hosts.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {"Ingress"}

@@ -1,4 +1,4 @@
-"""A page as a browser without a session gets it, after the redirects among the published hosts."""
+"""Fetch a page like a browser without a session, following redirects among the published hosts."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _OWN_PAGE = re.compile(
     rb"\A(?:404 page not found\n|default backend - 404|response 404 \(backend NotFound\).*|)\Z"
     rb"|<hr><center>(?:nginx|openresty)|<title>Welcome to nginx!|no Route matched with those values"
 )
-"""What Traefik, ingress-nginx, Google's load balancer, Envoy, nginx and Kong answer for a host without a route."""
+"""The default pages of Traefik, ingress-nginx, Google's load balancer, Envoy, nginx and Kong."""
 _LAST_REDIRECTS_SHOWN = 3
 _WORD = re.compile(rb"\w+")
 _MOST_WORDS = 300
@@ -39,16 +39,16 @@ def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
         return replace(page, repeats=True) if last.target and (browser.repeats or page.loops) else page
     if last is redirects.NO_URL or browser.page is None:
         return last
-    # Another host that does not answer is judged by itself.
+    # Another host that does not respond is checked separately.
     if urlsplit(browser.page.url).hostname != browser.endpoint.name:
         return browser.page
     return Malformed(f"it redirects to {bare(browser.url)}: {last}")
 
 
 class _Browser:
-    """Keeps the cookies of each host, and the place of its next request: it resolves no name by itself.
+    """Tracks cookies per host and the endpoint of the next request. Performs no DNS lookups.
 
-    page: the last one that redirected. repeats: the last request was made before, with the same cookies.
+    page: the last page that redirected. repeats: the last request was made before with the same cookies.
     """
 
     def __init__(self, endpoint: Endpoint, path: str, address_of: AddressOf) -> None:
@@ -73,7 +73,7 @@ class _Browser:
         return response
 
     def turn_to(self, hop: redirects.Hop[Response]) -> bool:
-        """Aim the next request at the target of a redirect; return whether that may be asked."""
+        """Point the next request at a redirect's target; return whether the redirect should be followed."""
         self.page, target, here = replace(Page.at(hop), url=self.url), urlsplit(hop.target), self.endpoint
         if self.repeats or self.page.loops:
             return False
@@ -88,12 +88,12 @@ class _Browser:
 
 
 def bare(url: str) -> str:
-    """Return a URL without its query, which may have a state or a code in it."""
+    """Return a URL without its query, which may contain an OAuth state or code."""
     return url.partition("?")[0]
 
 
 def leads_inside(page: Page) -> bool:
-    """Whether it ends with a redirect to a name that only a pod can use."""
+    """Whether a page ends with a redirect to a cluster-internal hostname."""
     location = urlsplit(page.redirects[-1] if page.response.status in REDIRECTS and page.redirects else "")
     name = location.hostname or ""
     is_inner = "." not in name or name.endswith((".svc", ".cluster.local")) or name.startswith("127.")
@@ -101,26 +101,26 @@ def leads_inside(page: Page) -> bool:
 
 
 def fails(answer: Answer) -> bool:
-    """Whether no visitor could use it, whoever has answered."""
+    """Whether a response is unusable for any visitor, regardless of which server sent it."""
     return not isinstance(answer, Page) or answer.dead_end or leads_inside(answer)
 
 
 def looks_like_a_proxy(response: Response) -> bool:
-    """Whether it may be a proxy's own page. Applications in Go or behind nginx have the same."""
+    """Whether a response may be a proxy's default page. Go and nginx applications return the same pages."""
     if response.status == HTTPStatus.OK:
         return bool(response.body) and _OWN_PAGE.search(response.body) is not None
     return response.status == HTTPStatus.NOT_FOUND and _OWN_PAGE.search(response.body) is not None
 
 
 def alike(first: Response, second: Response) -> bool:
-    """Whether two responses may be the same page: it has nonces and times, and a CDN may add a script."""
+    """Whether two responses are the same page, allowing for nonces, timestamps and CDN-injected scripts."""
     words = [_WORD.findall(response.body)[:_MOST_WORDS] for response in (first, second)]
     similarity = difflib.SequenceMatcher(None, *words, autojunk=False).ratio()
     return first.status == second.status and similarity >= _LEAST_SIMILARITY
 
 
 def described(answer: Answer | Response) -> str:
-    """Return an answer in words, without its content, which may be private."""
+    """Describe a response without its content, which may be private."""
     if isinstance(answer, NetworkFailure):
         return str(answer)
     if isinstance(answer, Response):
@@ -128,5 +128,5 @@ def described(answer: Answer | Response) -> str:
         return f"HTTP {answer.status}" + (f" to {bare(location)}" if location else "")
     way = " → ".join(map(bare, answer.redirects[-_LAST_REDIRECTS_SHOWN:]))
     if answer.loops:
-        return f"a loop of redirects: {way}"
+        return f"a redirect loop: {way}"
     return f"HTTP {answer.response.status}" + (f" after a redirect to {way}" if way else "")

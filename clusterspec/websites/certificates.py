@@ -1,4 +1,4 @@
-"""At every address, a host presents a certificate that is valid for it and will last."""
+"""Check that a host presents a valid certificate that is not about to expire, at every IP address."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     if not shown and (host.tls or not survey.answering(host)):
         yield Undecided(host.name, NO_ANSWER, blocked=True)
     elif not shown:
-        yield Undecided(host.name, "they have no TLS, and so no certificate")
+        yield Undecided(host.name, "the host does not use TLS")
     for endpoint, handshake in shown.items():
         is_alone = any(other.verified and other.not_after > handshake.not_after for other in shown.values())
         is_alone |= not handshake.verified and any(other.verified for other in shown.values())
@@ -47,12 +47,12 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
 def _of_handshake(
     survey: Survey, host: PublishedHost, endpoint: Endpoint, shown: Handshake, *, is_alone: bool
 ) -> Iterator[Result]:
-    """is_alone: another address of the host has a better certificate."""
+    """Check one address's certificate. `is_alone` means that another address has a better certificate."""
     snapshot, now = survey.snapshot, datetime.now(UTC)
     failure = FailedRequest(host, endpoint, front_page(host)[0] or host.served[0], str(shown), "tls")
     declared = _certificates(snapshot, host.name)
     is_current = shown.covers(host.name) and shown.not_before <= now < shown.not_after
-    # What passes the proxy unopened is often for clients that know its authority.
+    # TLS passthrough is often meant for clients that trust a private CA.
     is_for_own_clients = failure.path.protocol == "tls" or (
         is_private(endpoint.address) and any(_has_private_issuer(snapshot, ref) for ref in declared)
     )
@@ -78,7 +78,7 @@ def _of_handshake(
         return
     if not shown.verified:
         yield Finding.of(
-            PRIVATE_AUTHORITY, Ref("Authority", "", shown.issuer), f"it has signed for {host.name}"
+            PRIVATE_AUTHORITY, Ref("Authority", "", shown.issuer), f"it signed the certificate of {host.name}"
         )
     if shown.not_after - now > _LEAST_TIME_LEFT or any(
         _renews(item, shown, now) for item in declared.values()
@@ -108,7 +108,7 @@ def _has_private_issuer(snapshot: Snapshot, certificate: Ref) -> bool:
 
 
 def _renews(certificate: JsonObject, shown: Handshake, now: datetime) -> bool:
-    """Whether it is the present certificate of cert-manager, which plans to renew it."""
+    """Whether the served certificate is cert-manager's current one and its renewal is still ahead."""
     status = table(certificate, "status")
     renewal = moment(status.get("renewalTime"))
     return moment(status.get("notAfter")) == shown.not_after and renewal is not None and renewal > now

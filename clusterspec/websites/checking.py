@@ -1,4 +1,4 @@
-"""The scenarios of ``clusterspec check --network``, decided without pytest: the published hosts, and firing alerts."""
+"""Evaluate the host and alert scenarios of ``clusterspec check --network`` without pytest."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _FEATURE = "networking/websites.feature"
 
 
 def of_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
-    """Yield the record of each promise."""
+    """Yield a scenario record for each website requirement."""
     written = verdicts.of_feature(_FEATURE)
     for promise in checks.PROMISES:
         outcome = checks.outcome(survey, promise)
@@ -43,9 +43,9 @@ def of_visitors(
     starts: Mapping[str, Sequence[str]],
     earlier: Scenario | None,
 ) -> tuple[Scenario, ...]:
-    """Return those of `of_websites`, then the records of the logins and of what was served before.
+    """Return the website scenario records, then the records for logins and for previously served paths.
 
-    starts: by host, further paths at which a login may begin. earlier: the last record of `promises.STILL_SERVED`.
+    starts: additional login paths, by host. earlier: the previous record of `promises.STILL_SERVED`.
     """
     promised = tuple(of_websites(survey, accepted))
     basic = (result for result in promised if result.id in {promises.RESOLVE, promises.ANSWER})
@@ -75,7 +75,7 @@ def of_visitors(
         )
     else:
         of_losses = _with_verdict(of_losses, Verdict.UNSUPPORTED, "there is no website")
-    # A page of scripts hides nothing if its login was found at another address.
+    # A script-only page is not a gap in coverage if the host's login was found at another URL.
     found = {way.entrance.host for way in ways if way.entrance.login}
     hidden = (
         result
@@ -87,7 +87,7 @@ def of_visitors(
 
 
 def _own(name: str, promise: str) -> Scenario:
-    """Return the record of a scenario that only a check has: a run gets these promises from its inventory."""
+    """Build the record of a scenario that exists only in `check`; a full run uses the inventory instead."""
     return replace(
         verdicts.of_feature(_FEATURE)[promises.ANSWER],
         id=name,
@@ -148,7 +148,7 @@ def _judged(
 
 
 def with_answers(applications: Sequence[Application], scenarios: Sequence[Scenario]) -> Iterator[Application]:
-    """Yield the websites and workloads of a check's page. A website that the objects show as healthy may be down."""
+    """Yield the report's applications, marking a website down if requests to it failed."""
     causes = (
         cause for scenario in scenarios if scenario.id in promises.OF_HOSTS for cause in scenario.diagnosis
     )

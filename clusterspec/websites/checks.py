@@ -1,4 +1,4 @@
-"""The promises of a published host, and the way to ask for them."""
+"""The requirements for published hosts, and the functions that evaluate them."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _ANY_HOST = "published host"
 
 @dataclass(frozen=True, slots=True)
 class Promise:
-    """judge: yields the results of one host. noun: for the hosts to which it applies."""
+    """A website requirement. judge: yields one host's results. noun: describes the hosts it applies to."""
 
     judge: Callable[[Survey, PublishedHost], Iterable[Result]]
     noun: str = _ANY_HOST
@@ -43,29 +43,29 @@ PROMISES: Mapping[str, Promise] = {
     promises.CERTIFICATES: Promise(certificates.judge, "host with TLS"),
     promises.ENCODED_PATHS: Promise(passthrough.encoded_paths, "website"),
     promises.UPLOADS: Promise(passthrough.uploads, "website without a login"),
-    promises.WEBSOCKETS: Promise(passthrough.websockets, "website that opens a WebSocket for a stranger"),
+    promises.WEBSOCKETS: Promise(passthrough.websockets, "website that accepts anonymous WebSocket connections"),
     promises.LOGINS: Promise(logins.judge, "route with a login at the proxy"),
     promises.INTERNAL_HOSTS: Promise(internal.judge, "internal host beside a public address"),
 }
-"""By the ids of their scenarios in ``features/networking/websites.feature``."""
+"""The requirements, keyed by scenario id in ``features/networking/websites.feature``."""
 
 
 def outcome(survey: Survey, scenario: str) -> Outcome:
-    """Decide one of `PROMISES`. Raises CannotObserve if a vantage point is lost."""
-    # The hosts are judged in threads, which share these.
+    """Evaluate one of `PROMISES`. Raises CannotObserve if a vantage point is lost."""
+    # Fill the cached properties first, because the hosts are checked in threads that share them.
     _ = survey.names if PROMISES[scenario].judge is names.judge else survey.visits
     results = survey.of_each(PROMISES[scenario].judge)
-    results += (Undecided(name, "no name is made up for a wildcard") for name in survey.wildcards)
+    results += (Undecided(name, "wildcard hosts are not requested") for name in survey.wildcards)
     unread = [kind for kind in ROUTE_KINDS if kind in survey.snapshot.unread]
     results += (
-        Undecided(f"those of each {kind}", f"{listed(unread)} could not be listed", blocked=True)
+        Undecided(f"{kind} hosts", f"{listed(unread)} could not be listed", blocked=True)
         for kind in unread
     )
     return Outcome.of(results)
 
 
 def findings(snapshot: Snapshot, hosts: Iterable[str] | None, visitor: Visitor) -> tuple[Finding, ...]:
-    """Ask some of the published hosts (None: all) for every promise; return the problems and warnings, each once."""
+    """Check all requirements on the given hosts (None for all); return the distinct problems and warnings."""
     return of_all_promises(Survey(snapshot, visitor, hosts))
 
 
@@ -75,18 +75,18 @@ def of_all_promises(survey: Survey) -> tuple[Finding, ...]:
 
 
 def why_unsupported(survey: Survey, scenario: str, undecided: Outcome) -> str:
-    """Return why a promise applies to no host."""
+    """Explain why a requirement applies to no host."""
     noun = PROMISES[scenario].noun if survey.hosts else _ANY_HOST
-    return "; ".join((f"there is no {noun}", *(f"of {gap.what}, {gap.why}" for gap in undecided.gaps)))
+    return "; ".join((f"there is no {noun}", *(f"{gap.what} not checked: {gap.why}" for gap in undecided.gaps)))
 
 
 def stand_in(survey: Survey) -> tuple[NotJudged, ...]:
-    """Return which hosts that may be public were asked only from the workstation."""
+    """Return a "not checked" entry for possibly public hosts that were requested only from the workstation."""
     asked = [
         name
         for name, found in survey.names.items()
         if found.vantage is not survey.visitor.internet and not survey.hosts[name].internal
     ]
-    why = f"{survey.visitor.workstation.name} stands in for the internet"
-    what = f"the way from the internet to {counted(len(asked), 'host')}"
+    why = f"the requests were sent from {survey.visitor.workstation.name}"
+    what = f"access from the internet to {counted(len(asked), 'host')}"
     return (NotJudged(len(asked), what, why, tuple(asked)),) if asked else ()

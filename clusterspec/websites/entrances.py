@@ -1,4 +1,4 @@
-"""The addresses of the published hosts at which a login may start, and those of them that are websites."""
+"""Find the URLs of published hosts at which a login may start."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def addresses(hosts: Mapping[str, PublishedHost]) -> dict[str, Ref]:
 def websites(entrances: Collection[Entrance], provider: str) -> list[Entrance]:
     """Return the first entrance of each host whose login leads to a provider.
 
-    A proxy that takes the callbacks of other hosts is no website: nothing may be behind it.
+    A proxy that receives other hosts' callbacks is excluded, because it may have no application behind it.
     """
     leading = [entrance for entrance in entrances if entrance.provider == provider]
     callbacks = ((entrance.host, entrance.request) for entrance in leading)
@@ -44,7 +44,7 @@ def websites(entrances: Collection[Entrance], provider: str) -> list[Entrance]:
 
 
 def paths(host: PublishedHost) -> dict[str, Ref]:
-    """Return those of one host."""
+    """Return one host's front page and a few of its protected paths, each with its route."""
 
     def order(path: Path) -> tuple[bool, int]:
         return bool(offers.rank("", path.sample)), len(path.sample)

@@ -1,4 +1,4 @@
-"""The scripts and style sheets without which a page is blank."""
+"""Find the scripts and style sheets that a page needs in order to render."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.probes.web.pages import Page
 
 
 def of_page(page: Page) -> list[str]:
-    """Return the paths of those at its own host, each with its query."""
+    """Return the paths, including queries, of a page's same-host scripts and style sheets."""
     reader = _Reader(page.url)
     # The parser of Python 3.11 raises an error at a marked section that it does not know.
     reader.feed(page.response.text.replace("<![", "<! ["))
@@ -19,7 +19,7 @@ def of_page(page: Page) -> list[str]:
 
 
 def named_below(prefix: str, page: Page) -> list[str]:
-    """Return the paths at or below a prefix that stand in quotes in a page or a script."""
+    """Return the quoted paths in a page or script that are at or below a prefix."""
     quoted = rf"""["'`]({re.escape(prefix.rstrip("/"))}(?:/[\w./-]{{0,200}})?)["'`?]"""
     return list(dict.fromkeys(re.findall(quoted, page.response.text, re.ASCII)))
 

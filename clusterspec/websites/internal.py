@@ -1,7 +1,7 @@
-"""What is meant for the private network is not served at a public address.
+"""Check that internal hosts are not served at a public IP address.
 
-A proxy chooses a route by the name in the request, whatever DNS says. So an internal host is asked at the addresses of
-the public ones.
+A proxy selects the route by the hostname in the request, regardless of DNS. Each internal host is therefore requested
+at the addresses of the public hosts.
 """
 
 from __future__ import annotations
@@ -30,19 +30,19 @@ _MOST_PATHS = 3
 
 
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
-    """Yield the result of each public entrance for one host, if that is internal."""
+    """Yield one result per public endpoint for an internal host; nothing for other hosts."""
     rule = front_page(host)[0]
     is_on_both = not is_for_the_inside(host) and _has_only_an_internal_name(survey, host)
     if rule is None or not (is_for_the_inside(host) or is_on_both):
         return
     if not (host.internal or is_on_both) and survey.visitor.internet is None:
-        why = "they admit only private addresses, which only a vantage point on the internet could try"
+        why = "testing an allowlist of private addresses needs a vantage point on the internet"
         yield Undecided(host.name, why)
         return
     rule, inside = _witness(survey, host) or (rule, None)
     entrances = _public_entrances(survey, host)
     if not entrances:
-        yield Undecided(host.name, "they are internal, and no public address of the cluster answers")
+        yield Undecided(host.name, "the host is internal, and no public address of the cluster responds")
     for entrance, is_sure in list(entrances.items())[:_MOST_ADDRESSES]:
         answer = exchange.ask(entrance, rule.sample)
         failure = FailedRequest(host, entrance, rule, described(answer))
@@ -60,18 +60,18 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         elif inside:
             yield Kept(host.name, str(failure))
         else:
-            # A host that is down is served nowhere.
+            # A host that is down proves nothing, because it is not served anywhere.
             yield Undecided(host.name, NO_ANSWER, blocked=True)
 
 
 def _has_only_an_internal_name(survey: Survey, host: PublishedHost) -> bool:
-    """Whether a host of an internal listener and of another one resolves to no public address."""
+    """Whether a host has an internal listener and resolves only to private addresses."""
     addresses = survey.names[host.name].addresses
     return any(listener.internal for listener in host.listeners) and all(map(is_private, addresses))
 
 
 def _witness(survey: Survey, host: PublishedHost) -> tuple[Path, Response] | None:
-    """Return a rule at which the application is seen to answer inside, and that answer."""
+    """Return a rule at which the application responds internally, and its response, as a positive control."""
     rules = [path for path in host.served if path.protocol == "http" and path.sample]
     for endpoint in survey.answering(host)[:1]:
         for rule in sorted(rules, key=lambda path: len(path.sample))[:_MOST_PATHS]:
@@ -81,13 +81,13 @@ def _witness(survey: Survey, host: PublishedHost) -> tuple[Path, Response] | Non
 
 
 def _public_entrances(survey: Survey, host: PublishedHost) -> dict[Endpoint, bool]:
-    """Return where public hosts are served, each with whether the internet is known to get there."""
+    """Return the endpoints of public hosts, each with whether it is known to be internet-reachable."""
     visitor = survey.visitor
     entrances: dict[Endpoint, bool] = {}
     for other in (other for other in survey.hosts.values() if not is_for_the_inside(other)):
         for endpoint in survey.answering(other):
             is_public = any(listener.public for listener in other.listeners)
-            # A firewall may stand before an IPv6 address that the workstation reaches in its own network.
+            # An IPv6 address that the workstation reaches locally may be firewalled from the internet.
             is_routed = not is_private(endpoint.address) and (
                 ":" not in endpoint.address or bool(visitor.internet)
             )
@@ -107,5 +107,5 @@ def _is_of_the_application(answer: Response | NetworkFailure) -> TypeGuard[Respo
 
 
 def _is_the_same(answer: Response, inside: Response) -> bool:
-    """A default backend may answer every name with a page of its own."""
+    """Whether the public response matches the internal one, rather than being a default backend's page."""
     return described(answer) == described(inside) if answer.status in REDIRECTS else alike(answer, inside)

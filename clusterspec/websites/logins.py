@@ -1,4 +1,4 @@
-"""What a policy, middleware or annotation protects asks a stranger for a login, on every path of its route."""
+"""Check that every path protected by a policy, middleware or annotation requires a login."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _MOST_PATHS = 20
 
 
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
-    """Yield the result of each protected path of a host, and of each rule that leads around one."""
+    """Yield a result for each protected path of a host, and for each rule that bypasses a protected path."""
     public = [Path(host.routes[0], path) for path in survey.visitor.public_paths.get(host.name, ())]
     paths = [
         path
@@ -35,7 +35,7 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     askable = [path for path in paths if path.sample and path.protocol == "http"][:_MOST_PATHS]
     if len(askable) < len(paths):
         yield Undecided(
-            host.name, "some of their protected paths were not asked: patterns, headers, or too many"
+            host.name, "some protected paths were skipped because they match on patterns or headers, or there are too many"
         )
     if askable and not survey.answering(host):
         yield Undecided(host.name, NO_ANSWER, blocked=True)
@@ -55,7 +55,7 @@ def _bypassed(host: PublishedHost, path: Path) -> Path | None:
 
 
 def _endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endpoint]:
-    """A route of a listener without TLS is asked there: it may serve what the one with TLS protects."""
+    """Yield the endpoints for a path. Plain HTTP listeners count too: they may expose what HTTPS protects."""
     for endpoint in survey.answering(host):
         if path in host.served:
             yield endpoint
@@ -76,7 +76,7 @@ def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path
         yield from () if bypassed else [Undecided(host.name, NO_ANSWER, blocked=True)]
     elif bypassed:
         message = f"{failure.url} is served without a login, although {bypassed.logins[0]} protects {bypassed.value}"
-        # A route of its own for a path is how an exception is made on purpose.
+        # A separate route for one path is the usual way to make a deliberate exception.
         is_meant = bypassed.route != path.route and path.sample != bypassed.sample
         yield with_way(
             Finding.of(PATH_WITHOUT_LOGIN, path.route, message, level="warning" if is_meant else "problem"),
@@ -84,16 +84,16 @@ def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path
         )
     elif endpoint.vantage is not survey.visitor.internet and len(path.logins) < len(path.guards):
         yield Undecided(
-            host.name, "they may spare the workstation the login because of its address", blocked=True
+            host.name, "the workstation's IP address may be exempt from the login", blocked=True
         )
     else:
         guard = path.logins[0]
-        message = f"{failure.url} gives a stranger {failure.seen}, in spite of its {guard.setting}"
+        message = f"{failure.url} returns {failure.seen} to an anonymous user, despite its {guard.setting}"
         yield with_way(Finding.of(LOGIN_NOT_ASKED, guard.object, message), failure)
 
 
 def _find_barrier(page: Page, host: str) -> Barrier:
-    """A redirect to another host is classified by its URL, unless that host showed a login."""
+    """Return a page's login barrier. A redirect to another host that shows no login is classified by URL."""
     last_url = page.redirects[-1] if page.response.status in REDIRECTS and page.redirects else page.url
     return (
         page.barrier
@@ -103,7 +103,7 @@ def _find_barrier(page: Page, host: str) -> Barrier:
 
 
 def _is_served(survey: Survey, endpoint: Endpoint, path: Path, response: Response) -> bool:
-    """The application's own 404 also shows that the proxy has let a stranger through."""
+    """Whether the request reached the application. The application's own 404 also proves that."""
     if response.status < HTTPStatus.BAD_REQUEST:
         return not looks_like_a_proxy(response)
     pod = survey.pod(endpoint, path) if path.logins and not looks_like_a_proxy(response) else None

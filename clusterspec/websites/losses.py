@@ -1,6 +1,6 @@
-"""What an earlier run saw served is asked for again.
+"""Check that everything that was served in the previous run is still served.
 
-A host or a path that no route names any more, and to which nothing leads, is taken to be removed on purpose.
+A host or path that has no route any more, and that nothing links to, is assumed to be removed on purpose.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ _MOST_PATHS = 20
 _MOST_FILES = 3
 _HOSTS_AT_ONCE = 16
 _REMEMBERED = timedelta(days=7)
-"""For so long a loss stays a warning. After that it is taken to be meant."""
+"""A regression remains a warning for this long. After that it is assumed to be intended."""
 _WORSE: Mapping[State, Collection[State]] = {
     "open": ("refused", "answers", "missing", "fails"),
     "login": ("refused", "answers", "missing", "fails"),
@@ -42,14 +42,17 @@ _WORSE: Mapping[State, Collection[State]] = {
 
 @dataclass(frozen=True, slots=True)
 class Compared:
-    """served: what the next run is to expect."""
+    """The result of a comparison. `served` is the baseline for the next run."""
 
     served: tuple[Served, ...] = ()
     findings: tuple[Finding, ...] = ()
 
 
 def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down: Collection[str]) -> Compared:
-    """Ask every path of the hosts that answer. down: those whose failure is explained otherwise."""
+    """Request every path of the responding hosts and compare the results with the previous run.
+
+    down: hosts to skip, because their failure is already explained.
+    """
     endpoints = {
         name: endpoint
         for name, host in survey.hosts.items()
@@ -131,7 +134,7 @@ class _Host:
             yield from self._files(answer)
 
     def _state(self, answer: Answer) -> tuple[State, str]:
-        """A redirect to a name beside the published ones is followed: it may be misspelt, or no longer exist."""
+        """Classify a response. Redirects to unpublished sibling hosts are followed, since they may be broken."""
         state, stranger = served.state_of(answer), sign_in.stranger_at(self._survey, self._host)
         if isinstance(answer, Page) and state == "open" and answer.response.status in REDIRECTS:
             target = answer.redirects[-1] if answer.redirects else ""
@@ -142,11 +145,11 @@ class _Host:
         return state, described(answer)
 
     def _files(self, page: Page) -> Iterator[Served]:
-        """Their names change with each version, so the present ones are asked for."""
+        """Check the scripts and style sheets that the page uses now, since their names change with each version."""
         paths = files.of_page(page)[:_MOST_FILES]
         failures = [why for path in paths if (why := self._failure_of_file(path))]
         if failures:
-            # An application may well name one file that it lacks.
+            # A working application may refer to a single missing file.
             state: State = "missing" if len(failures) == len(paths) else "unclear"
             yield Served(self._host.name, self._front, "files", state, failures[0])
         elif paths:
@@ -155,9 +158,9 @@ class _Host:
     def _failure_of_file(self, path: str) -> str:
         answer = self._survey.page(self._endpoint, path)
         if served.state_of(answer) not in {"open", "unclear"}:
-            return f"{bare(path)} gives {described(answer)}"
+            return f"{bare(path)} returns {described(answer)}"
         is_page = served.title_of(answer) and path.partition("?")[0].endswith((".js", ".css"))
-        return f"{bare(path)} gives a page of HTML" if is_page else ""
+        return f"{bare(path)} returns an HTML page" if is_page else ""
 
     def _of_login(self, way: Way) -> Iterator[Served]:
         entrance, request, callback = way.entrance, way.entrance.request, way.callback
@@ -173,7 +176,7 @@ class _Host:
         if request and callback and not isinstance(callback, NetworkFailure):
             state = "unclear" if is_named else served.of_status(callback.status)
             yield Served(
-                *place, "callback", state, f"{bare(request.redirect_uri)} gives HTTP {callback.status}"
+                *place, "callback", state, f"{bare(request.redirect_uri)} returns HTTP {callback.status}"
             )
 
     def _difference(self, was: Served, now: Served) -> Finding | None:
@@ -185,21 +188,21 @@ class _Host:
         if now.state != "missing" or was.state not in _WORSE:
             return None
         if was.part == "login":
-            return Finding.of(LOGIN_GONE, route, f"{now.seen}; before, it led to {was.seen}")
-        what = f"the callback of the login of {url}" if was.part == "callback" else f"the files of {url}"
-        message = f"{what}: {now.seen}; before, {was.seen}"
+            return Finding.of(LOGIN_GONE, route, f"{now.seen}; previously it led to {was.seen}")
+        what = f"the login callback of {url}" if was.part == "callback" else f"the files of {url}"
+        message = f"{what}: {now.seen}; previously: {was.seen}"
         return Finding.of(NO_LONGER_SERVED, route, message, affects=(was.host,))
 
     def _of_page(self, was: Served, now: Served, route: Ref) -> Finding | None:
         url, is_declared = self._endpoint.url(was.path), was.path in self._declared
-        message = f"{url} gives {now.seen}; before, {was.seen}"
+        message = f"{url} returns {now.seen}; previously: {was.seen}"
         down = (was.host,) if was.path == self._front else ()
         if now.state in _WORSE.get(was.state, ()):
             if is_declared:
                 return Finding.of(NO_LONGER_SERVED, route, message, affects=down)
             return self._of_removed_path(was, route, message)
         if (was.state, now.state) == ("login", "open") and (is_declared or self._is_laid_open(was, now)):
-            return Finding.of(LOGIN_GONE, route, f"{url} gives a stranger {now.seen}; before, {was.seen}")
+            return Finding.of(LOGIN_GONE, route, f"{url} returns {now.seen} to an anonymous user; previously: {was.seen}")
         if (was.state, now.state) == ("open", "login") and is_declared:
             return Finding.of(LOGIN_ADDED, route, message)
         other = self._titles_of_others.get(now.title)
@@ -210,16 +213,16 @@ class _Host:
         return None
 
     def _of_removed_path(self, was: Served, route: Ref, message: str) -> Finding:
-        """If its Service has new paths and none of them works, that is a typing error, and no move."""
+        """Report a path that lost its route. If all new paths of its Service fail, assume a typo, not a move."""
         pages = (now for now in self._now.values() if now.part == "page" and now.key not in self._before)
         new = [now for now in pages if was.services and now.services == was.services]
         if new and all(now.state in {"missing", "fails"} for now in new):
-            message += f". Its Service is now at {new[0].path}, which gives {new[0].seen}"
+            message += f". Its Service is now at {new[0].path}, which returns {new[0].seen}"
             return Finding.of(NO_LONGER_SERVED, route, message)
         return Finding.of(UNPUBLISHED, Ref("Host", "", was.host), f"no route names {was.path} any more")
 
     def _still_used(self, was: Served) -> str:
-        """Say how a path without a route is missed: its Service is left behind, and the front page still asks there."""
+        """Describe an unrouted path whose Service still exists and that the front page still requests, or ""."""
         if (
             was.path in {"/", *self._declared}
             or was.state in {"refused", "fails"}
@@ -233,17 +236,17 @@ class _Host:
         for source in (one for one in (front, *scripts) if isinstance(one, Page) and one.served):
             for path in files.named_below(was.path, source)[:1]:
                 answer = self._survey.page(self._endpoint, path)
-                # A single-page application answers every path with its front page, which is no answer of an API.
+                # A single-page application returns its front page for every path, which is not an API response.
                 is_front = isinstance(answer, Page) and answer.response.body == front.response.body
                 if served.state_of(answer) in {"missing", "fails"} or (is_front and not was.title):
                     return (
                         f"no route leads from {was.path} to {was.services} any more, but {bare(source.url)} "
-                        f"asks for {path}, which gives {'the front page' if is_front else described(answer)}"
+                        f"requests {path}, which returns {'the front page' if is_front else described(answer)}"
                     )
         return ""
 
     def _is_left_behind(self, services: str) -> bool:
-        """Whether that is one Service that exists, and that no route names."""
+        """Whether `services` names a single existing Service that no route uses."""
         paths = (path for host in self._survey.hosts.values() for path in host.served)
         routed = {str(backend.service) for path in paths for backend in path.backends}
         unrouted = {str(service) for service in self._survey.snapshot.of("Service")} - routed

@@ -1,4 +1,4 @@
-"""The name of every published host resolves."""
+"""Check that every published hostname resolves."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     elif not (name.denied or resolving):
         yield Undecided(host.name, f"the resolver of {asker} does not answer", blocked=True)
     elif is_for_the_inside(host) and not (survey.visitor.at_home or any(map(is_for_the_inside, resolving))):
-        yield Undecided(host.name, f"they are internal, and {asker} resolves no internal name", blocked=True)
+        yield Undecided(host.name, f"the host is internal, and {asker} resolves no internal name", blocked=True)
     else:
         yield from _causes(survey.snapshot, host, f"{host.name} has no address for {asker}")
 
 
 def _causes(snapshot: health.Snapshot, host: PublishedHost, seen: str) -> Iterator[Result]:
-    """Records are made from the address in the status of a route, which one that is not served lacks."""
+    """Explain a missing DNS record. Records come from a route's status address, which unserved routes lack."""
     unaccepted = filter(None, (gateways.unaccepted(snapshot, host, route) for route in host.routes))
     findings = [*answers.ingress_class_findings(snapshot, host.name), *(() if host.listeners else unaccepted)]
     for finding in findings:
@@ -45,7 +45,7 @@ def _causes(snapshot: health.Snapshot, host: PublishedHost, seen: str) -> Iterat
         )
         yield replace(
             cause,
-            remediation="Add its record to the zone, or read the log of what writes the records.",
+            remediation="Add the DNS record to the zone, or read the log of the controller that manages the records.",
             affects=(host.name,),
             path=(Link(cause.object, BROKEN, seen),),
         )

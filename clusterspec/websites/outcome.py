@@ -1,4 +1,4 @@
-"""What the hosts have shown of one promise."""
+"""The results of checking one requirement on all hosts."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.text import counted, listed
 
 @dataclass(frozen=True, slots=True)
 class Kept:
-    """A host keeps the promise. seen: the observation that shows it."""
+    """A host meets the requirement. `seen` is the observation that proves it."""
 
     host: str
     seen: str
@@ -21,9 +21,10 @@ class Kept:
 
 @dataclass(frozen=True, slots=True)
 class Undecided:
-    """Nothing was seen of a host, or of one of its addresses. why: the same words for the same cause.
+    """A host, or one of its addresses, could not be checked.
 
-    blocked: the promise applies to it, and something was in the way.
+    why: the reason; hosts with identical text are grouped. blocked: the requirement applies, but something prevented
+    the check.
     """
 
     host: str
@@ -32,7 +33,7 @@ class Undecided:
 
 
 Result = Kept | Undecided | Finding
-NO_ANSWER = "they do not answer"
+NO_ANSWER = "the host does not respond"
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +46,7 @@ class Outcome:
 
     @classmethod
     def of(cls, results: Iterable[Result]) -> Outcome:
-        """Sort results."""
+        """Group results by type, and merge findings that have the same object and reason."""
         results = tuple(results)
         merged: dict[Finding, Finding] = {}
         findings = (result for result in results if isinstance(result, Finding))
@@ -65,19 +66,19 @@ class Outcome:
 
     @property
     def is_decided(self) -> bool:
-        """Whether any host was judged."""
+        """Whether any host was checked."""
         return bool(self.kept or self.findings)
 
     @property
     def obstacle(self) -> str:
-        """Why hosts to which the promise applies were not judged; "" if there is none."""
+        """The reason why applicable hosts could not be checked; "" if all were checked."""
         blocked = [entry for entry in self.undecided if entry.blocked]
         hosts = listed(list(dict.fromkeys(entry.host for entry in blocked)), 3)
         return f"{hosts}: {'; '.join(dict.fromkeys(entry.why for entry in blocked))}" if blocked else ""
 
     @property
     def gaps(self) -> tuple[NotJudged, ...]:
-        """What was not judged, by its reason."""
+        """The hosts that were not checked, grouped by reason."""
         by_reason = defaultdict[str, list[str]](list)
         for entry in self.undecided:
             by_reason[entry.why].append(entry.host)

@@ -1,7 +1,7 @@
-"""What an application takes directly also passes its proxy: an encoded character, a large upload, a WebSocket.
+"""Check that the proxy passes what the application accepts: encoded paths, large uploads and WebSockets.
 
-Each request is compared with a plain one through the proxy, and with the same one at a pod. A path that no application
-has is used, so that nothing is changed.
+Each request is compared with a plain request through the proxy, and with the same request sent directly to a pod.
+Requests use a path that no application has, so that nothing is changed.
 """
 
 from __future__ import annotations
@@ -33,21 +33,21 @@ from clusterspec.websites.pods import NOT_ASKED
 from clusterspec.websites.survey import Survey
 
 UPLOAD_BYTES = 5_000_000
-"""A photo."""
+"""The size of the test upload, about that of a photo."""
 _UNUSED_NAME = "clusterspec-probe"
 _ENCODED = ("%23", "%2F", "%3F", "%25", "%3B")
-"""Of room aliases, project paths and file names. To refuse NUL or a backslash is ordinary hardening."""
+"""Encodings used in room aliases, project paths and file names. Rejecting NUL or backslash is normal."""
 _RATE_LIMITS = (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.SERVICE_UNAVAILABLE)
 _ANNOUNCE_SECONDS = 2.0
 _UPLOAD_SECONDS = 30.0
 _USUAL_SOCKETS = ("/ws", "/websocket", "/api/websocket", "/socket.io/?EIO=4&transport=websocket")
 _MOST_SOCKET_PATHS = 10
-_BEHIND_A_LOGIN = "a login stands before their applications, so no upload or WebSocket was tried"
+_BEHIND_A_LOGIN = "the application requires a login, so uploads and WebSockets were not tested"
 
 
 @dataclass(frozen=True, slots=True)
 class _Way:
-    """A rule of a host that takes any path below its own, and an address at which it answers."""
+    """A test target: a host's prefix rule and an endpoint at which the host responds."""
 
     host: PublishedHost
     endpoint: Endpoint
@@ -68,7 +68,7 @@ def _way(survey: Survey, host: PublishedHost) -> _Way | Undecided:
         if path.protocol == "http" and path.backends and path.sample and path.match != "exact"
     ]
     if not paths:
-        return Undecided(host.name, "they pass no plain HTTP request on")
+        return Undecided(host.name, "no route forwards plain HTTP requests")
     path = min(paths, key=lambda path: (bool(path.guards), len(path.value)))
     for endpoint in survey.answering(host):
         if _is_served(survey, endpoint, path):
@@ -77,7 +77,7 @@ def _way(survey: Survey, host: PublishedHost) -> _Way | Undecided:
 
 
 def _is_served(survey: Survey, endpoint: Endpoint, path: Path) -> bool:
-    """That a proxy's default page takes a request says nothing of the way to the application."""
+    """Whether requests reach the application. A response from the proxy's default page would prove nothing."""
     page = survey.page(endpoint, path.sample)
     if not isinstance(page, Page) or fails(page):
         return False
@@ -132,11 +132,11 @@ def _encoded_refused(
     seen = described(next(iter(refused.values())))
     # Envoy Gateway redirects %2F to / by default, which few applications notice.
     only_redirects = all(_status(answer) in REDIRECTS for answer in refused.values())
-    # Servers of applications refuse %2F, %25 or %3B at times, but none refuses %23.
+    # Some application servers reject %2F, %25 or %3B, but none rejects %23.
     is_sure = (is_witnessed or _status(refused.get("%23")) == HTTPStatus.BAD_REQUEST) and not only_redirects
     codes = listed(list(refused))
     message = f"a path of {way.host.name} with {codes} gets {seen}, and one without gets HTTP {plain.status}"
-    witness = "its pod takes the same path" if is_witnessed else "its pod could not be asked"
+    witness = "its pod accepts the same path" if is_witnessed else "its pod could not be tested directly"
     subject = _proxy(survey, way, "encodedCharacters")
     cause = Finding.of(
         ENCODED_PATH_REFUSED, subject, message, witness, level="problem" if is_sure else "warning"
@@ -195,7 +195,7 @@ def uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         return
     limit = _limit(survey.snapshot, way.path)
     message = f"{host.name} answers HTTP 413 to a request of {UPLOAD_BYTES // 10**6} MB"
-    witness = f"{pod} does not refuse it" if pod else "its pod could not be asked"
+    witness = f"{pod} does not refuse it" if pod else "its pod could not be tested directly"
     # The default of ingress-nginx is 1 MB, which does no harm to an application that takes no uploads.
     subject = limit or _proxy(survey, way, "buffering")
     yield with_way(
@@ -214,7 +214,7 @@ def _upload_not_refused(way: _Way, answer: Response | NetworkFailure, *, is_sent
             way.host.name, f"{UPLOAD_BYTES:,} bytes {'sent' if is_sent else 'announced'}: {described(answer)}"
         )
     return Undecided(
-        way.host.name, "an upload to them got no answer in time, or was broken off", blocked=True
+        way.host.name, "the upload timed out or was interrupted", blocked=True
     )
 
 
@@ -237,7 +237,7 @@ def websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     endpoints = survey.answering(host)
     rules = [path for path in host.served if path.protocol == "http" and path.backends and path.sample]
     if rules and not endpoints:
-        # Few websites have a WebSocket, so one that is down does not leave the promise open.
+        # Few websites have a WebSocket, so a host that is down does not make the result unknown.
         yield Undecided(host.name, NO_ANSWER)
         return
     candidates = dict.fromkeys((*(path.sample for path in rules), *_USUAL_SOCKETS))
@@ -258,7 +258,7 @@ def websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
 
 
 def _websocket_at(survey: Survey, way: _Way, path: str) -> Result | None:
-    """Without a pod, only a path of the route itself is tried, and only its success says anything."""
+    """Test a WebSocket at one path. Without a pod to compare, only success at the route's own path counts."""
     upgrade = {
         "Connection": "Upgrade",
         "Upgrade": "websocket",
@@ -287,5 +287,5 @@ def _websocket_at(survey: Survey, way: _Way, path: str) -> Result | None:
         and _status(answer) != HTTPStatus.BAD_REQUEST
     ):
         return Undecided(way.host.name, _BEHIND_A_LOGIN)
-    message = f"a WebSocket at {way.endpoint.url(path)} gets {described(answer)}, and {pod} opens it"
+    message = f"a WebSocket at {way.endpoint.url(path)} gets {described(answer)}, but {pod} accepts it"
     return with_way(Finding.of(WEBSOCKET_REFUSED, way.path.route, message), way.failure(described(answer)))

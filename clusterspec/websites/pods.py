@@ -1,4 +1,4 @@
-"""What an application answers without the proxy, at one of its ready pods."""
+"""Send requests directly to an application's ready pod, bypassing the proxy."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import Response
 from clusterspec.websites.visitor import Visitor
 
-NOT_ASKED = "their pods could not be asked for comparison, which needs the right to forward ports"
+NOT_ASKED = "the response could not be compared with the pod's own, which needs port-forward permission"
 
 
 @dataclass(frozen=True, slots=True)
 class Pod:
     """A ready pod behind a path.
 
-    headers: those that a proxy would add. front: its answer at the path itself.
+    headers: the headers that a proxy would add. front: the pod's response for the path itself.
     """
 
     ref: Ref
@@ -33,7 +33,7 @@ class Pod:
     front: Response | NetworkFailure
 
     def ask(self, path: str, headers: Mapping[str, str] | None = None) -> Response | None:
-        """Return its answer to a GET; None if there is none."""
+        """Send a GET to the pod; return None if there is no response."""
         return self.attempt(lambda: exchange.ask(self.endpoint, path, {**self.headers, **(headers or {})}))
 
     @staticmethod
@@ -50,7 +50,7 @@ class Pod:
 
 
 def behind(snapshot: Snapshot, visitor: Visitor, front: Endpoint, path: Path) -> Pod | None:
-    """Ask a pod for the sample of a path. Return None if none is ready, or the user may not reach it."""
+    """Request a path from one of its backend pods. Return None if none is ready or access is denied."""
     ready = (
         (pod, backend.service, port)
         for backend in path.backends
@@ -64,7 +64,7 @@ def behind(snapshot: Snapshot, visitor: Visitor, front: Endpoint, path: Path) ->
     endpoint = Endpoint(visitor.in_pod(pod), front.name, "127.0.0.1", port, tls=False)
     try:
         answer = exchange.ask(endpoint, path.sample, headers)
-        # A server of TLS closes the connection, or answers 400.
+        # A TLS server closes a plain HTTP connection, or returns 400.
         if not isinstance(answer, Response) or answer.status == HTTPStatus.BAD_REQUEST:
             secure = replace(endpoint, tls=True)
             if isinstance(by_tls := exchange.ask(secure, path.sample, headers), Response):

@@ -1,4 +1,4 @@
-"""The ids of the scenarios that ``check --network`` decides without running them."""
+"""The ids of the scenarios that ``check --network`` evaluates without pytest."""
 
 RESOLVE = "hosts-resolve"
 ANSWER = "hosts-answer"
@@ -24,6 +24,6 @@ OF_HOSTS = frozenset(
         STILL_SERVED,
     }
 )
-"""They may ask some hosts and not others."""
+"""The per-host scenarios, which may check some hosts and skip others."""
 URGENT_ALERTS = "no-urgent-alert"
 CRITICAL_ALERTS = "no-critical-alert"

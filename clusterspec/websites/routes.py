@@ -20,7 +20,7 @@ def every(api: Api, selector: str = NOT_OURS) -> tuple[Ingress, ...]:
 
 
 def of_hosts(hosts: Iterable[PublishedHost]) -> list[Route]:
-    """Return the HTTPRoutes and IngressRoutes of these hosts, without those that only lead from HTTP to HTTPS."""
+    """Return the HTTPRoutes and IngressRoutes of these hosts, excluding HTTP-to-HTTPS redirects."""
     by_route = defaultdict[Ref, list[tuple[str, Path]]](list)
     for host in hosts:
         for path in host.served:

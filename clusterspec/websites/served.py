@@ -1,4 +1,4 @@
-"""What a run has seen served, as its record keeps it for the next one."""
+"""Record what each host served, so that the next run can detect regressions."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ from clusterspec.reports.model import Observation, Scenario
 from clusterspec.websites.browser import Answer, leads_inside
 
 State = Literal["open", "login", "refused", "answers", "missing", "fails", "unclear"]
-"""answers: with an error that is the application's own, as to a request that lacks a parameter."""
+"""The state of a URL. "answers" means an application error, such as for a missing parameter."""
 Part = Literal["page", "files", "login", "callback"]
-"""files: the scripts and style sheets of a page."""
+"""The checked aspect of a URL. "files" means the page's scripts and style sheets."""
 _TITLE = re.compile(rb"(?is)<title[^>]*>(.{1,300}?)</title>")
 _STATES: Mapping[int, State] = {
     HTTPStatus.UNAUTHORIZED: "login",
     HTTPStatus.FORBIDDEN: "refused",
     HTTPStatus.NOT_FOUND: "missing",
-    # Only an owner who means it answers 410.
+    # HTTP 410 is always deliberate.
     HTTPStatus.GONE: "unclear",
     HTTPStatus.TOO_MANY_REQUESTS: "unclear",
 }
@@ -33,13 +33,13 @@ _STATES: Mapping[int, State] = {
 
 @dataclass(frozen=True, slots=True)
 class Served:
-    """One part of what is found at an address.
+    """The observed state of one aspect of a URL.
 
     Attributes:
-        seen: the answer in words; of a login, the request that it sends.
-        services: those behind its route.
-        title: a digest of the title of its page; "" without one.
-        lost: since when it is no longer as this says, in ISO 8601; "" if it is.
+        seen: a description of the response or, for a login, of the authorization request.
+        services: the route's backend Services.
+        title: a digest of the page title; "" if there is none.
+        lost: when this state stopped being observed, in ISO 8601; "" if it still holds.
 
     """
 
@@ -54,17 +54,17 @@ class Served:
 
     @property
     def key(self) -> tuple[str, str, Part]:
-        """What is equal in two runs."""
+        """The key that identifies this entry across runs."""
         return self.host, self.path, self.part
 
     def observation(self) -> Observation:
-        """Return it for the record."""
+        """Return this entry as an observation for the run's record."""
         said = f"{self.seen}; lost since {self.lost}" if self.lost else self.seen
         return Observation(self.host, f"{self.part} at {self.path}: {said}", fact=asdict(self))
 
 
 def recalled(scenario: Scenario | None) -> Iterator[Served]:
-    """Yield what the record of an earlier run has."""
+    """Yield the entries stored in an earlier run's scenario record."""
     names = {member.name for member in fields(Served)}
     for step in scenario.steps if scenario else ():
         for observation in step.observations:
@@ -75,22 +75,22 @@ def recalled(scenario: Scenario | None) -> Iterator[Served]:
 
 
 def state_of(answer: Answer) -> State:
-    """Return what a visitor has of an answer."""
+    """Classify a response from a visitor's point of view."""
     if not isinstance(answer, Page) or answer.loops or leads_inside(answer):
         return "fails"
-    # A page with a password field is as much the application's own as any other.
+    # A page with a password field is still the application's own page.
     is_sent_to_a_provider = answer.asks and answer.response.status in REDIRECTS
     return "login" if is_sent_to_a_provider else of_status(answer.response.status)
 
 
 def of_status(status: int) -> State:
-    """Return the same of a status alone."""
+    """Classify an HTTP status code."""
     if status < HTTPStatus.BAD_REQUEST:
         return "open"
     return _STATES.get(status, "fails" if status >= HTTPStatus.BAD_GATEWAY else "answers")
 
 
 def title_of(answer: Answer) -> str:
-    """Return a digest, since the content of a page may be private."""
+    """Return a digest of the page title, because page content may be private."""
     found = _TITLE.search(answer.response.body) if isinstance(answer, Page) and answer.served else None
     return hashlib.sha256(found[1]).hexdigest()[:8] if found else ""

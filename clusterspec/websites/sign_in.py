@@ -1,4 +1,4 @@
-"""The way of each login: from the website to a provider that accepts it, and back to its callback."""
+"""Follow each SSO login from the website to the identity provider and back to the callback."""
 
 from __future__ import annotations
 
@@ -36,24 +36,24 @@ LOGIN_ADDRESS_INTERNAL = Rule(
     summary="A website sends browsers to a login at an address that is not public, or has no TLS.",
     remediation="Give the application or its proxy the provider's public address for browsers.",
     failing="The login leads to `http://keycloak.auth.svc`.",
-    harmless="Only the application itself asks the provider at that address.",
+    harmless="Only the application itself contacts the provider at that address.",
 )
 LOGIN_UNAVAILABLE = Rule(
     "LoginUnavailable",
     summary="A website, or the identity provider to which its login leads, does not answer or answers with a "
     "server error.",
     remediation="Follow the login with `curl -vL`, and read the log of the server at which it ends.",
-    failing="The button of the provider ends in HTTP 500.",
+    failing="The SSO login button leads to HTTP 500.",
     harmless="The callback answers 500 to a request without a code.",
 )
 
 _AT_ONCE = 8
-"""Most websites lead to one provider."""
+"""The number of concurrent logins. It is low because most websites share one provider."""
 
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """What a visitor finds from one address. route: that of the address. callback: its answer, if it was asked."""
+    """The login flow from one URL. route: the URL's route. callback: the callback's response, if requested."""
 
     entrance: Entrance
     route: Ref
@@ -62,7 +62,7 @@ class Way:
 
 
 def ways(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[str]) -> list[Way]:
-    """Follow the logins of the hosts that answer. starts: by host, further paths at which one may begin."""
+    """Follow the logins of the responding hosts. `starts` lists additional login paths by host."""
     begun = [
         (host, endpoint.url(path), route)
         for host in survey.hosts.values()
@@ -76,12 +76,12 @@ def ways(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[s
 
 
 def stranger_at(survey: Survey, host: PublishedHost) -> Stranger:
-    """Return the visitor at the vantage point that asks a host."""
+    """Return an anonymous client at the vantage point used for a host."""
     return Stranger(survey.names[host.name].vantage, survey.visitor.roots, frozenset(survey.hosts))
 
 
 def client_of(entrance: Entrance) -> Ref:
-    """Return what the provider knows a website as."""
+    """Return the website's OIDC client, or the identity provider if the client is unknown."""
     request = entrance.request
     return Ref("Client", "", request.client_id) if request else Ref("IdentityProvider", "", entrance.provider)
 
@@ -108,7 +108,7 @@ def _way(survey: Survey, host: PublishedHost, url: str, route: Ref, down: Collec
     stranger = stranger_at(survey, host)
     entrance = stranger.entrance(url)
     if isinstance(entrance.answer, TlsFailed) and not entrance.login:
-        why = "no login is followed at a host whose certificate is not trusted"
+        why = "the login was not followed because a certificate is not trusted"
         return Way(entrance, route, (Undecided(host.name, why),))
     if not entrance.login:
         return Way(entrance, route, (*_without_provider(entrance, route),))
@@ -126,7 +126,7 @@ def _without_provider(entrance: Entrance, route: Ref) -> Iterator[Result]:
     if entrance.dead_end is not None:
         yield Finding.of(LOGIN_UNAVAILABLE, route, str(entrance), affects=(entrance.host,))
     elif entrance.needs_browser:
-        yield Undecided(entrance.host, "if they have a login, only a script starts it")
+        yield Undecided(entrance.host, "any login is started by JavaScript, which this check does not run")
 
 
 def _at_provider(
@@ -134,22 +134,22 @@ def _at_provider(
 ) -> Iterator[Result]:
     host, provider = entrance.host, survey.hosts.get(entrance.provider)
     if entrance.request and is_internal(entrance):
-        message = f"{entrance}, which is no public HTTPS address"
+        message = f"{entrance}, which is not a public HTTPS address"
         yield Finding.of(LOGIN_ADDRESS_INTERNAL, route, message, affects=(host,))
         return
     if not stranger.may_ask(entrance.provider):
-        yield Undecided(host, "the provider of their login has another owner, and is not asked")
+        yield Undecided(host, "the identity provider belongs to a third party and is not contacted")
         return
     if provider and (provider.name in down or not survey.answering(provider)):
-        yield Undecided(host, "the provider of their login does not answer")
+        yield Undecided(host, "the identity provider does not respond")
         return
     try:
         reply = authorization.reply(stranger, entrance.login)
     except CannotObserve:
-        yield Undecided(host, "something in front of the provider of their login refuses this visitor")
+        yield Undecided(host, "a proxy or firewall in front of the identity provider rejects this client")
         return
     if provider and isinstance(reply.page, TlsFailed):
-        yield Undecided(host, "no login is followed at a host whose certificate is not trusted")
+        yield Undecided(host, "the login was not followed because a certificate is not trusted")
     elif reply.is_outage:
         message = f"the login of {host} at {entrance.provider} ends with {reply}"
         yield _between(entrance, Finding.of(LOGIN_UNAVAILABLE, client_of(entrance), message, affects=(host,)))
@@ -158,7 +158,7 @@ def _at_provider(
 
 
 def _between(entrance: Entrance, finding: Finding) -> Finding:
-    """Either side may have changed."""
+    """Add both the website and the provider to a finding's path, because either may have changed."""
     sides = (Link(Ref("Host", "", name), OK) for name in dict.fromkeys((entrance.host, entrance.provider)))
     return replace(finding, path=(*sides, Link(finding.object, BROKEN, finding.reason)))
 
@@ -172,7 +172,7 @@ def _address_of_callback(entrance: Entrance) -> str:
 
 
 def _callback(stranger: Stranger, entrance: Entrance, down: Collection[str]) -> Page | NetworkFailure | None:
-    """It is asked without a code, so only a proxy's answers tell something: an application may well answer 500."""
+    """Request the login callback without a code. Only proxy errors count: the application may return 500."""
     address = _address_of_callback(entrance)
     if not address or host_of(address) in down or not stranger.may_ask(host_of(address)):
         return None
@@ -193,15 +193,15 @@ def _of_callback(
     returns = f"the login of {entrance.host} returns to {address}"
     if answer is None and is_of_a_cluster(host_of(address)):
         yield Finding.of(
-            CALLBACK_NOT_SERVED, route, f"{returns}, which is no public address", affects=(entrance.host,)
+            CALLBACK_NOT_SERVED, route, f"{returns}, which is not a public address", affects=(entrance.host,)
         )
     elif answer is None or (host and not survey.answering(host)):
-        yield Undecided(entrance.host, "the callback of their login is at a host that was not reached")
+        yield Undecided(entrance.host, "the login callback is on a host that was not reached")
     elif _is_cut_off(answer):
         yield Finding.of(CALLBACK_NOT_SERVED, route, f"{returns}: {answer}", affects=(entrance.host,))
     elif isinstance(answer, Page) and answer.status == HTTPStatus.NOT_FOUND:
         if host and host.path_for(urlsplit(address).path or "/"):
-            yield Undecided(entrance.host, "the callback of their login answers 404 without a code")
+            yield Undecided(entrance.host, "the login callback returns 404 without an authorization code")
         else:
             message = f"{returns}, which no route serves: HTTP 404"
             yield Finding.of(CALLBACK_NOT_SERVED, route, message, affects=(entrance.host,))

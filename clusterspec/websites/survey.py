@@ -1,4 +1,4 @@
-"""The published hosts of a snapshot, and their answers, each of which is asked for only once."""
+"""Request the published hosts of a snapshot and cache their responses."""
 
 from __future__ import annotations
 
@@ -21,16 +21,16 @@ _HOSTS_AT_ONCE = 16
 
 
 class Survey:
-    """Its methods raise CannotObserve if a vantage point is lost.
+    """Cached DNS and HTTP results for published hosts. Methods raise CannotObserve if a vantage point is lost.
 
     Attributes:
-        hosts: those that are asked, by name. No name is made up for a wildcard.
-        wildcards: the names of the others.
+        hosts: the hosts to check, by name.
+        wildcards: the wildcard hostnames, which are not requested.
 
     """
 
     def __init__(self, snapshot: Snapshot, visitor: Visitor, only: Iterable[str] | None = None) -> None:
-        """only: the names of the hosts to ask; those that the cluster does not publish are left out."""
+        """Select the hosts to check. `only` limits them by name; unpublished names are ignored."""
         self.snapshot, self.visitor = snapshot, visitor
         self._published = published_hosts(snapshot)
         wanted = self._published.keys() if only is None else {*only}
@@ -41,7 +41,7 @@ class Survey:
         self._pods: dict[tuple[str, Path], Pod | None] = {}
 
     def of_each(self, judge: Callable[[Survey, PublishedHost], Iterable[Result]]) -> list[Result]:
-        """Return the results of all hosts, which are judged at the same time."""
+        """Run a check on all hosts concurrently and return the results."""
         found = at_once(lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_HOSTS_AT_ONCE)
         return [result for results in found.values() for result in results]
 
@@ -54,7 +54,7 @@ class Survey:
 
     @cached_property
     def visits(self) -> Mapping[str, Mapping[str, Visit]]:
-        """By host and address, without the addresses to which its vantage point has no route."""
+        """The first visit per host and IP address, omitting addresses that the vantage point cannot route to."""
         names = self.names
         return at_once(
             lambda name: visits.visit_all(self.hosts[name], names[name], self.visitor, self.address_of),
@@ -64,14 +64,14 @@ class Survey:
 
     @cached_property
     def is_at_home(self) -> bool:
-        """Whether a private address that does not answer the workstation is broken, and not merely elsewhere."""
+        """Whether the workstation is in the cluster's network, so that private addresses should be reachable."""
         every = (visit for by_address in self.visits.values() for visit in by_address.values())
         return self.visitor.at_home or any(
             is_private(visit.endpoint.address) and not visit.no_connection for visit in every
         )
 
     def address_of(self, name: str) -> str:
-        """Return an address of a host that is asked; "" for any other name."""
+        """Return a routable address of a surveyed host; "" for any other hostname."""
         found = self.names.get(name)
         usable = (
             (address for address in found.addresses if visits.has_route(found.vantage, address))
@@ -81,11 +81,11 @@ class Survey:
         return next(iter(usable), "")
 
     def answering(self, host: PublishedHost) -> list[Endpoint]:
-        """Return the endpoints at which a host has answered by HTTP, with whatever status."""
+        """Return the endpoints at which a host sent an HTTP response with any status."""
         return [visit.endpoint for visit in self.visits[host.name].values() if isinstance(visit.answer, Page)]
 
     def page(self, endpoint: Endpoint, path: str) -> Answer:
-        """Return the answer at a path, after its redirects; one that fails is asked for a second time."""
+        """Return the response for a path after following redirects. A failed request is retried once."""
         first = self.visits.get(endpoint.name, {}).get(endpoint.address)
         is_front = (
             first and first.endpoint == endpoint and visits.front_page(self.hosts[endpoint.name])[1] == path
@@ -99,7 +99,7 @@ class Survey:
         return self._pages[endpoint, path]
 
     def pod(self, endpoint: Endpoint, path: Path) -> Pod | None:
-        """Return a ready pod behind a path, with its own answer; None if none can be asked."""
+        """Return a ready backend pod of a path with its direct response; None if none is reachable."""
         if (endpoint.name, path) not in self._pods:
             self._pods[endpoint.name, path] = pods.behind(self.snapshot, self.visitor, endpoint, path)
         return self._pods[endpoint.name, path]

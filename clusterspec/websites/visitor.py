@@ -1,4 +1,4 @@
-"""Who asks the websites, from where, and what it knows of them."""
+"""The anonymous client that checks websites: its vantage points, trusted CAs and permissions."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from clusterspec.probes.nameservers import lookup
 from clusterspec.probes.vantage import Vantage
 
 _SHARED = ip_network("100.64.0.0/10")
-"""Of carriers, and of tailnets."""
+"""The shared address space used by carrier-grade NAT and Tailscale."""
 _PRIVATE = (
     *map(ip_network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "127.0.0.0/8", "169.254.0.0/16")),
     *map(ip_network, ("fc00::/7", "fe80::/10", "::1/128")),
     _SHARED,
 )
-"""Unlike Python's, without the ranges for documentation, which stand for the internet in a lab."""
+"""Unlike Python's `is_private`, this excludes documentation ranges, which act as the internet in a lab."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,13 +29,13 @@ class Visitor:
     """A client without an account.
 
     Attributes:
-        workstation: asks the internal hosts, and all others if there is no `internet`.
-        roots: PEM file of the trusted authorities; None for those of this machine.
+        workstation: the vantage point for internal hosts, and all others if there is no `internet`.
+        roots: PEM file of the trusted CAs; None for the system trust store.
         internet: a vantage point outside the private network.
         in_pod: returns the vantage point within a pod, to compare its own answer with the proxy's.
         at_home: the workstation is known to be in the cluster's private network.
         may_write: it may send an upload; otherwise it sends only GET.
-        public_paths: by host, where the owner says that no login is needed.
+        public_paths: by host, the paths that are configured to need no login.
 
     """
 
@@ -49,7 +49,7 @@ class Visitor:
 
     @classmethod
     def of(cls, api: Api, roots: Path | None = None) -> Visitor:
-        """Return the visitor at the place of an API's client. It forwards ports to pods if the user may."""
+        """Create a visitor at the API client's vantage point. It port-forwards to pods if RBAC allows that."""
         servers = lookup.addresses(api.vantage, urlsplit(api.server).hostname or "")
         return cls(
             api.vantage,
@@ -65,5 +65,5 @@ def is_private(address: str) -> bool:
 
 
 def is_of_a_lan(address: str) -> bool:
-    """Whether only a machine in its network reaches it. An API server on loopback may be the end of a tunnel."""
+    """Whether an address is reachable only from its LAN. Loopback is excluded, since it may be a tunnel."""
     return is_private(address) and not ip_address(address).is_loopback and ip_address(address) not in _SHARED

@@ -1,4 +1,4 @@
-"""The first requests to a host: its name, and at each of its addresses a handshake and one page."""
+"""The first requests to a host: a DNS lookup, then a TLS handshake and one page per IP address."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _RETRY_SECONDS = 1.0
 
 @dataclass(frozen=True, slots=True)
 class Name:
-    """The addresses of a host for the vantage point that asks it. denied: the resolver says that it has none."""
+    """A host's DNS result at a vantage point. denied: the resolver reported that there is no record."""
 
     vantage: Vantage
     addresses: tuple[str, ...]
@@ -41,14 +41,14 @@ class Name:
 
 @dataclass(frozen=True, slots=True)
 class Visit:
-    """What one address of a host has answered.
+    """The result of contacting one IP address of a host.
 
     Attributes:
-        endpoint: with the port at which a browser ends up.
+        endpoint: the address and port at which a browser ends up.
         no_connection: why no port accepted a connection.
         handshake: None without TLS.
         answer: None if the host speaks no HTTP, or no path of it is known.
-        earlier: the answer to a first request, which failed.
+        earlier: the failure of the first attempt, if this visit is a retry.
 
     """
 
@@ -60,7 +60,7 @@ class Visit:
 
     @property
     def failure(self) -> Answer | None:
-        """What makes it useless for a visitor, whoever has answered."""
+        """The failure that makes this address unusable for visitors, if any."""
         if self.answer is None:
             return self.no_connection or (
                 self.handshake if isinstance(self.handshake, NetworkFailure) else None
@@ -74,7 +74,7 @@ def is_for_the_inside(host: PublishedHost) -> bool:
 
 
 def _admits_only_private(guard: Guard) -> bool:
-    """A list may as well have the public addresses of a CDN or an office."""
+    """Whether an allowlist has only private ranges, rather than the public addresses of a CDN or office."""
     networks = map(ip_network, guard.ranges)
     return bool(guard.ranges) and all(
         is_private(str(network[end])) for network in networks for end in (0, -1)
@@ -82,7 +82,7 @@ def _admits_only_private(guard: Guard) -> bool:
 
 
 def resolve(host: PublishedHost, visitor: Visitor) -> Name:
-    """Resolve a host on the internet; at the workstation if it is not meant to be public, and is not."""
+    """Resolve a host from the internet, or from the workstation if the host is not public."""
     if visitor.internet and not is_for_the_inside(host):
         name = _resolved(visitor.internet, host.name)
         is_public = bool(host.listeners) and all(listener.public for listener in host.listeners)
@@ -105,7 +105,7 @@ def _resolved(vantage: Vantage, name: str) -> Name:
 def has_route(vantage: Vantage, address: str) -> bool:
     """Whether a vantage point could reach an address at all: many have no IPv6. No packet is sent."""
     if not isinstance(vantage, DatagramVantage):
-        # Only its own `ip` knows the routes of a machine behind ssh.
+        # The routes of a machine reached over SSH are known only to its own `ip` command.
         script = '! command -v ip >/dev/null || ip route get "$1"'
         return ":" not in address or not vantage.run(("sh", "-c", script, "sh", address)).returncode
     try:
@@ -117,7 +117,7 @@ def has_route(vantage: Vantage, address: str) -> bool:
 
 
 def front_page(host: PublishedHost) -> tuple[Path | None, str]:
-    """Return the rule and the path at which a host is asked first: "/", or else its shortest path."""
+    """Return the rule and the path at which a host is requested first: "/", or else its shortest path."""
     samples = sorted(
         (path.sample for path in host.served if path.protocol == "http" and path.sample), key=len
     )
@@ -127,7 +127,7 @@ def front_page(host: PublishedHost) -> tuple[Path | None, str]:
 def visit_all(
     host: PublishedHost, name: Name, visitor: Visitor, address_of: AddressOf
 ) -> Mapping[str, Visit]:
-    """Ask each address to which there is a route; one that fails is asked once more."""
+    """Visit each routable address of a host, retrying once on failure."""
 
     def twice(address: str) -> Visit:
         first = visit(host, Endpoint(name.vantage, host.name, address, 0, tls=False), visitor, address_of)
@@ -140,7 +140,7 @@ def visit_all(
 
 
 def visit(host: PublishedHost, at: Endpoint, visitor: Visitor, address_of: AddressOf) -> Visit:
-    """Ask a host at the address of an endpoint, by the first of its ports that accepts a connection."""
+    """Visit a host at an endpoint's address, using the first port that accepts a connection."""
     endpoints = [replace(at, port=port, tls=secure) for port, secure in _ports(host)]
     refusals: list[NetworkFailure] = []
     untrusted: Visit | None = None
@@ -167,7 +167,10 @@ def _is_served(found: Visit) -> bool:
 
 
 def _ports(host: PublishedHost) -> list[tuple[int, bool]]:
-    """A proxy in front of the cluster has the usual port, and may give TLS to a host that declares none."""
+    """Return the (port, uses TLS) pairs to try.
+
+    A proxy in front of the cluster uses the standard ports, and may add TLS to a host that declares none.
+    """
     declared = sorted({listener.port for listener in host.listeners if listener.tls == host.tls})
     if host.tls:
         ports = [HTTPS_PORT] if HTTPS_PORT in declared else [*declared, HTTPS_PORT]
