@@ -33,7 +33,7 @@ from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import CONNECT_SECONDS, Visit, front_page, has_route
 
-_MOST_FURTHER_PATHS = 8
+_MAX_EXTRA_PATHS = 8
 _REFUSALS = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_REQUESTS}
 
 
@@ -47,57 +47,59 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         yield Undecided(
             host.name, f"{name.vantage.name} has no route to the host's {version} address", blocked=True
         )
-    by_address = {address: list(_of_visit(survey, host, visit)) for address, visit in visits.items()}
+    by_address = {address: list(_check_visit(survey, host, visit)) for address, visit in visits.items()}
     working = [address for address, results in by_address.items() if not any(map(_is_problem, results))]
     for address, results in by_address.items():
         for result in results:
             if not (isinstance(result, Finding) and _is_problem(result)):
                 yield result
             elif working:
-                yield _of_one_address(host, visits[address], result, working)
+                yield _report_failing_address(host, visits[address], result, working)
             else:
                 yield replace(result, affects=(host.name,))
     for endpoint in [endpoint for endpoint in survey.answering(host) if endpoint.address in working][:1]:
-        for path in _further_paths(host):
-            yield from _of_answer(survey, host, endpoint, path, survey.page(endpoint, path.sample))
+        for path in _select_extra_paths(host):
+            yield from _check_response(survey, host, endpoint, path, survey.page(endpoint, path.sample))
 
 
 def _is_problem(result: Result) -> bool:
     return isinstance(result, Finding) and not result.warning
 
 
-def _of_one_address(host: PublishedHost, visit: Visit, cause: Finding, working: Sequence[str]) -> Finding:
+def _report_failing_address(
+    host: PublishedHost, visit: Visit, cause: Finding, working: Sequence[str]
+) -> Finding:
     """Blame one IP address: while another address serves the host, the route and pods are not at fault."""
     endpoint = visit.endpoint
-    seen = described(visit.failure or visit.answer or TimedOut())
+    observed = described(visit.failure or visit.answer or TimedOut())
     rule = NO_CONNECTION if visit.no_connection else ERROR_ANSWER if visit.failure else DEFAULT_PAGE
-    message = f"{host.name} works at {', '.join(working)}, but not at {endpoint}: {seen}"
-    found = Finding.of(rule, Ref("Address", "", endpoint.address), message, *cause.evidence[-1:])
-    found = with_way(found, FailedRequest(host, endpoint, host.served[0], seen))
+    message = f"{host.name} works at {', '.join(working)}, but not at {endpoint}: {observed}"
+    finding = Finding.of(rule, Ref("Address", "", endpoint.address), message, *cause.evidence[-1:])
+    finding = with_way(finding, FailedRequest(host, endpoint, host.served[0], observed))
     advice = "Serve the host at this address too, or take the address out of its DNS records."
-    return replace(found, remediation=advice, evidence=tuple(dict.fromkeys(found.evidence)))
+    return replace(finding, remediation=advice, evidence=tuple(dict.fromkeys(finding.evidence)))
 
 
-def _further_paths(host: PublishedHost) -> list[Path]:
+def _select_extra_paths(host: PublishedHost) -> list[Path]:
     """Return one path per combination of route, backends and access controls, except the front page's."""
     front = front_page(host)[0]
     distinct = {(front.route, front.backends, front.guards): front} if front else {}
     for path in sorted(host.served, key=lambda path: len(path.value)):
         if path.backends and path.protocol == "http" and path.sample and host.path_for(path.sample) == path:
             distinct.setdefault((path.route, path.backends, path.guards), path)
-    return [path for path in distinct.values() if path != front][:_MOST_FURTHER_PATHS]
+    return [path for path in distinct.values() if path != front][:_MAX_EXTRA_PATHS]
 
 
-def _of_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[Result]:
+def _check_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[Result]:
     endpoint, path = visit.endpoint, front_page(host)[0] or host.served[0]
     if visit.no_connection:
-        yield from _without_connection(
+        yield from _explain_connection_failure(
             survey, FailedRequest(host, endpoint, path, str(visit.no_connection), "timeout")
         )
     elif visit.answer is not None:
-        yield from _of_answer(survey, host, endpoint, path, visit.answer)
+        yield from _check_response(survey, host, endpoint, path, visit.answer)
     elif visit.failure is not None:
-        yield from _of_answer(survey, host, endpoint, path, visit.failure)
+        yield from _check_response(survey, host, endpoint, path, visit.failure)
     else:
         yield Kept(host.name, f"{endpoint} accepts a connection")
         yield Undecided(
@@ -108,35 +110,39 @@ def _of_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[Res
         yield Finding.of(FAILS_SOMETIMES, Ref("Host", "", host.name), message)
 
 
-def _without_connection(survey: Survey, failure: FailedRequest) -> Iterator[Result]:
+def _explain_connection_failure(survey: Survey, failure: FailedRequest) -> Iterator[Result]:
     host, endpoint = failure.host, failure.endpoint
-    if found := requests.at_the_entrance(survey.snapshot, failure):
-        yield from found
+    if causes := requests.at_the_entrance(survey.snapshot, failure):
+        yield from causes
         return
     may_be_elsewhere = is_private(endpoint.address) and not ip_address(endpoint.address).is_loopback
     if may_be_elsewhere and endpoint.vantage is survey.visitor.workstation and not survey.is_at_home:
-        why = f"the address is private, and {endpoint.vantage.name} cannot reach any private address"
-        yield Undecided(host.name, why, blocked=True)
+        reason = f"the address is private, and {endpoint.vantage.name} cannot reach any private address"
+        yield Undecided(host.name, reason, blocked=True)
         return
     message = f"port {endpoint.port}, from {endpoint.vantage.name}: {failure.seen}"
     cause = Finding.of(NO_CONNECTION, Ref("Address", "", endpoint.address), message)
-    if own := _accepting_address(survey, failure):
-        advice = f"Point the DNS record of {host.name} to {own}, or make {endpoint.address} forward to it."
-        cause = replace(cause, message=f"{message}; the cluster itself accepts connections at {own}", remediation=advice)
+    if balancer_address := _find_working_balancer(survey, failure):
+        advice = f"Point the DNS record of {host.name} to {balancer_address}, or make {endpoint.address} forward to it."
+        cause = replace(
+            cause,
+            message=f"{message}; the cluster itself accepts connections at {balancer_address}",
+            remediation=advice,
+        )
     yield with_way(cause, failure, connected=False)
 
 
-def _accepting_address(survey: Survey, failure: FailedRequest) -> str:
+def _find_working_balancer(survey: Survey, failure: FailedRequest) -> str:
     """Return the host's load balancer address if it accepts connections but DNS points elsewhere."""
     workstation = survey.visitor.workstation
     for address in failure.host.addresses[:1]:
         if address not in survey.names[failure.host.name].addresses and has_route(workstation, address):
-            reached = tcp.connect(workstation, address, failure.endpoint.port, CONNECT_SECONDS)
-            return address if isinstance(reached, Connected) else ""
+            connection = tcp.connect(workstation, address, failure.endpoint.port, CONNECT_SECONDS)
+            return address if isinstance(connection, Connected) else ""
     return ""
 
 
-def _of_answer(
+def _check_response(
     survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path, answer: Answer
 ) -> Iterator[Result]:
     status = answer.response.status if isinstance(answer, Page) else 0
@@ -146,7 +152,7 @@ def _of_answer(
     is_silent = isinstance(answer, TimedOut) or status == HTTPStatus.GATEWAY_TIMEOUT
     symptom = "tls" if isinstance(answer, TlsFailed) else "timeout" if is_silent else "http"
     failure = FailedRequest(host, endpoint, path, described(answer), symptom)
-    kept = Kept(host.name, str(failure))
+    passed = Kept(host.name, str(failure))
     wants_certificate = isinstance(answer, TlsFailed) and "CERTIFICATE_REQUIRED" in answer.reason
     demands = {guard.demands for guard in path.guards}
     if wants_certificate or (
@@ -157,14 +163,14 @@ def _of_answer(
         yield Undecided(host.name, "the workload is intentionally idle")
     elif isinstance(answer, Page) and urlsplit(answer.url).hostname != host.name and not answer.loops:
         # The host that the redirect leads to is checked separately.
-        yield kept
+        yield passed
     elif not isinstance(answer, Page) or fails(answer):
-        yield from _of_error(survey, failure, answer)
+        yield from _explain_error(survey, failure, answer)
     elif path.logins and (answer.barrier.description or status in REDIRECTS):
         # The login hides the application, so only its objects can tell that it is down.
-        yield from requests.in_the_objects(survey.snapshot, failure) or [kept]
+        yield from requests.in_the_objects(survey.snapshot, failure) or [passed]
     else:
-        yield from list(_of_another_server(survey, failure, answer)) or [kept]
+        yield from list(_check_response_origin(survey, failure, answer)) or [passed]
 
 
 def is_idle(snapshot: Snapshot, path: Path) -> bool:
@@ -176,17 +182,21 @@ def is_idle(snapshot: Snapshot, path: Path) -> bool:
     )
 
 
-def _of_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterator[Result]:
+def _explain_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterator[Result]:
     snapshot, path = survey.snapshot, failure.path
-    if found := requests.in_the_objects(snapshot, failure):
-        yield from found
+    if causes := requests.in_the_objects(snapshot, failure):
+        yield from causes
         return
     pod = survey.pod(failure.endpoint, path) if path.protocol == "http" and failure.symptom != "tls" else None
-    misleads = isinstance(answer, Page) and (answer.loops or leads_inside(answer))
-    direct = _directly(pod, answer) if pod else None
+    has_bad_redirect = isinstance(answer, Page) and (answer.loops or leads_inside(answer))
+    direct = _request_from_pod(pod, answer) if pod else None
     evidence = [f"{pod}, requested directly: {described(direct or pod.front)}"] if pod else []
-    rule = REDIRECT_LOOP if misleads else ERROR_ANSWER
-    if pod and direct and (direct.status in REDIRECTS if misleads else _has_status(answer, direct.status)):
+    rule = REDIRECT_LOOP if has_bad_redirect else ERROR_ANSWER
+    if (
+        pod
+        and direct
+        and (direct.status in REDIRECTS if has_bad_redirect else _has_status(answer, direct.status))
+    ):
         message = f"its ready pod itself answers {failure.seen}"
         cause = answers.of_pod(snapshot, pod.ref, message, *evidence, rule=rule)
         # Only the front page is required to accept a plain GET.
@@ -195,23 +205,24 @@ def _of_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterato
     elif pod and not direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
         message = f"its ready pods do not respond to HTTP on its targetPort {pod.endpoint.port}"
         yield with_way(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
-    elif doubtful := list(_suspects(snapshot, failure, pod_answers=direct is not None)):
-        yield from (with_way(cause.quoting(*evidence), failure) for cause in doubtful)
+    elif suspects := list(_evaluate_suspects(snapshot, failure, pod_answers=direct is not None)):
+        yield from (with_way(cause.quoting(*evidence), failure) for cause in suspects)
     else:
-        although = f", although its pod answers {described(direct)}" if direct else ""
-        cause = Finding.of(rule, path.route, f"{failure.url} returns {failure.seen}{although}", *evidence)
+        pod_note = f", although its pod answers {described(direct)}" if direct else ""
+        cause = Finding.of(rule, path.route, f"{failure.url} returns {failure.seen}{pod_note}", *evidence)
         if direct or not path.backends:
             advice = "Check its filters and annotations, and read the log of its controller."
             if direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
                 advice = (
-                    f"The pod was tested on its loopback address; make sure that it listens on all addresses. {advice}"
+                    "The pod was tested on its loopback address; make sure that it listens on all "
+                    f"addresses. {advice}"
                 )
             yield with_way(replace(cause, remediation=advice), failure)
         else:
             yield with_way(replace(cause, suspect=True), failure)
 
 
-def _suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answers: bool) -> Iterator[Finding]:
+def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answers: bool) -> Iterator[Finding]:
     """Yield possible causes of a failed request. A direct pod response confirms some and rules out others."""
     path = failure.path
     guards = {guard.object for guard in path.logins if guard.object != path.route}
@@ -229,7 +240,7 @@ def _has_status(answer: Answer, status: int) -> bool:
     return isinstance(answer, Page) and answer.response.status == status
 
 
-def _of_another_server(survey: Survey, failure: FailedRequest, page: Page) -> Iterator[Result]:
+def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -> Iterator[Result]:
     """Report a response that comes from a server other than the application, such as a default backend."""
     snapshot, host, path, response = survey.snapshot, failure.host, failure.path, page.response
     is_refusal = response.status >= HTTPStatus.BAD_REQUEST
@@ -239,12 +250,12 @@ def _of_another_server(survey: Survey, failure: FailedRequest, page: Page) -> It
     if not path.backends or (page.redirects and not is_refusal):
         return
     pod = survey.pod(failure.endpoint, path)
-    direct = _directly(pod, page) if pod and not path.rewrites else None
+    direct = _request_from_pod(pod, page) if pod and not path.rewrites else None
     if direct and alike(direct, response):
         return
     is_suspicious = looks_like_a_proxy(response) or _is_shared(survey, host, response)
-    if (is_refusal or is_suspicious) and (found := requests.in_the_objects(snapshot, failure)):
-        yield from found
+    if (is_refusal or is_suspicious) and (causes := requests.in_the_objects(snapshot, failure)):
+        yield from causes
     elif pod is None or direct is None:
         # Two instances of one application have the same page too.
         is_default = looks_like_a_proxy(response) or (
@@ -273,7 +284,7 @@ def _of_another_server(survey: Survey, failure: FailedRequest, page: Page) -> It
         )
 
 
-def _directly(pod: Pod, page: Answer) -> Response | None:
+def _request_from_pod(pod: Pod, page: Answer) -> Response | None:
     """Repeat a page's last request directly at the pod and return the response."""
     if isinstance(page, Page) and page.redirects:
         return pod.ask(urlsplit(page.url)._replace(scheme="", netloc="").geturl())
@@ -281,8 +292,8 @@ def _directly(pod: Pod, page: Answer) -> Response | None:
 
 
 def _is_static(pod: Pod, direct: Response) -> bool:
-    again = pod.ask("/") if direct.status == HTTPStatus.OK else None
-    return again is not None and again.body == direct.body
+    retry = pod.ask("/") if direct.status == HTTPStatus.OK else None
+    return retry is not None and retry.body == direct.body
 
 
 def _is_shared(survey: Survey, host: PublishedHost, response: Response) -> bool:

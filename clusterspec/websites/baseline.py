@@ -24,21 +24,30 @@ _BACKUPS = {
 
 def held(api: Api) -> Settings:
     """Return the cluster's baseline, extended with routes and backup schedules. Raises CannotObserve."""
-    found = routes.routing(api, {**routes.PLURALS, **_BACKUPS})
-    kept = {name: dict(values) for name, values in holdings.held(api).items()}
+    routing = routes.routing(api, {**routes.PLURALS, **_BACKUPS})
+    baseline = {name: dict(values) for name, values in holdings.held(api).items()}
     watched = {*hosts.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {"Ingress"}
-    for item in found.items:
+    for item in routing.items:
         if item["kind"] in watched and not parts(item, "metadata", "ownerReferences"):
-            kept[str(Ref(item["kind"], *place(item)))] = {}
+            baseline[str(Ref(item["kind"], *place(item)))] = {}
     by_route = defaultdict[str, defaultdict[str, set[str]]](lambda: defaultdict(set))
-    for host in hosts.of_objects(found.items).values():
+    for host in hosts.of_objects(routing.items).values():
         for path in host.served:
-            own, where = by_route[str(path.route)], f"{host.name}{path.value.rstrip('/') or '/'}"
+            route_settings, location = (
+                by_route[str(path.route)],
+                f"{host.name}{path.value.rstrip('/') or '/'}",
+            )
             if path.route.kind != "Ingress":
-                own["routes"].add(where)
-            own[holdings.GUARDED].update(f"{guard.demands} at {where}" for guard in path.guards)
-            own[holdings.GUARDED].update([f"private network at {where}"] if host.internal else [])
-            own[holdings.GUARDED_BY].update(map(str, path.guards))
-    for route in by_route.keys() & kept.keys():
-        kept[route] |= flat({key: list(values) for key, values in by_route[route].items()})
-    return {**kept, holdings.NOT_LISTED: flat({"kinds": list(found.forbidden)})} if found.forbidden else kept
+                route_settings["routes"].add(location)
+            route_settings[holdings.GUARDED].update(f"{guard.demands} at {location}" for guard in path.guards)
+            route_settings[holdings.GUARDED].update(
+                [f"private network at {location}"] if host.internal else []
+            )
+            route_settings[holdings.GUARDED_BY].update(map(str, path.guards))
+    for route in by_route.keys() & baseline.keys():
+        baseline[route] |= flat({key: list(values) for key, values in by_route[route].items()})
+    return (
+        {**baseline, holdings.NOT_LISTED: flat({"kinds": list(routing.forbidden)})}
+        if routing.forbidden
+        else baseline
+    )

@@ -19,15 +19,15 @@ Answer = Page | NetworkFailure
 AddressOf = Callable[[str], str]
 """Returns an address of another published host; "" for any other name."""
 _COOKIE = re.compile(r"(?m)^([!-:<>-~]+)=([ -:<-~]*)")
-_OWN_PAGE = re.compile(
+_PROXY_DEFAULT_PAGE = re.compile(
     rb"\A(?:404 page not found\n|default backend - 404|response 404 \(backend NotFound\).*|)\Z"
     rb"|<hr><center>(?:nginx|openresty)|<title>Welcome to nginx!|no Route matched with those values"
 )
 """The default pages of Traefik, ingress-nginx, Google's load balancer, Envoy, nginx and Kong."""
 _LAST_REDIRECTS_SHOWN = 3
 _WORD = re.compile(rb"\w+")
-_MOST_WORDS = 300
-_LEAST_SIMILARITY = 0.4
+_MAX_WORDS = 300
+_MIN_SIMILARITY = 0.4
 
 
 def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
@@ -63,26 +63,28 @@ class _Browser:
         return self.endpoint.url(self._path)
 
     def ask(self, _url: str) -> Response | NetworkFailure:
-        own = self._cookies.setdefault(self.endpoint.name, {})
-        sent = "; ".join(f"{name}={value}" for name, value in own.items())
-        self.repeats = (self.url, sent) in self._requests
-        self._requests.add((self.url, sent))
-        response = exchange.ask(self.endpoint, self._path, {"Cookie": sent} if sent else {})
+        cookies = self._cookies.setdefault(self.endpoint.name, {})
+        cookie_header = "; ".join(f"{name}={value}" for name, value in cookies.items())
+        self.repeats = (self.url, cookie_header) in self._requests
+        self._requests.add((self.url, cookie_header))
+        response = exchange.ask(self.endpoint, self._path, {"Cookie": cookie_header} if cookie_header else {})
         if isinstance(response, Response):
-            own.update(_COOKIE.findall(response.headers.get("set-cookie", "")))
+            cookies.update(_COOKIE.findall(response.headers.get("set-cookie", "")))
         return response
 
     def turn_to(self, hop: redirects.Hop[Response]) -> bool:
         """Point the next request at a redirect's target; return whether the redirect should be followed."""
-        self.page, target, here = replace(Page.at(hop), url=self.url), urlsplit(hop.target), self.endpoint
+        self.page, target, current = replace(Page.at(hop), url=self.url), urlsplit(hop.target), self.endpoint
         if self.repeats or self.page.loops:
             return False
         name, is_secure = target.hostname or "", target.scheme == "https"
-        address = here.address if name == here.name else "" if self.page.asks else self._address_of(name)
+        address = (
+            current.address if name == current.name else "" if self.page.asks else self._address_of(name)
+        )
         if not address or target.scheme not in {"http", "https"}:
             return False
         port = target.port or (443 if is_secure else 80)
-        self.endpoint = Endpoint(here.vantage, name, address, port, tls=is_secure)
+        self.endpoint = Endpoint(current.vantage, name, address, port, tls=is_secure)
         self._path = target._replace(scheme="", netloc="", fragment="", path=target.path or "/").geturl()
         return True
 
@@ -108,15 +110,15 @@ def fails(answer: Answer) -> bool:
 def looks_like_a_proxy(response: Response) -> bool:
     """Whether a response may be a proxy's default page. Go and nginx applications return the same pages."""
     if response.status == HTTPStatus.OK:
-        return bool(response.body) and _OWN_PAGE.search(response.body) is not None
-    return response.status == HTTPStatus.NOT_FOUND and _OWN_PAGE.search(response.body) is not None
+        return bool(response.body) and _PROXY_DEFAULT_PAGE.search(response.body) is not None
+    return response.status == HTTPStatus.NOT_FOUND and _PROXY_DEFAULT_PAGE.search(response.body) is not None
 
 
 def alike(first: Response, second: Response) -> bool:
     """Whether two responses are the same page, allowing for nonces, timestamps and CDN-injected scripts."""
-    words = [_WORD.findall(response.body)[:_MOST_WORDS] for response in (first, second)]
+    words = [_WORD.findall(response.body)[:_MAX_WORDS] for response in (first, second)]
     similarity = difflib.SequenceMatcher(None, *words, autojunk=False).ratio()
-    return first.status == second.status and similarity >= _LEAST_SIMILARITY
+    return first.status == second.status and similarity >= _MIN_SIMILARITY
 
 
 def described(answer: Answer | Response) -> str:
@@ -126,7 +128,9 @@ def described(answer: Answer | Response) -> str:
     if isinstance(answer, Response):
         location = answer.headers.get("location", "") if answer.status in REDIRECTS else ""
         return f"HTTP {answer.status}" + (f" to {bare(location)}" if location else "")
-    way = " → ".join(map(bare, answer.redirects[-_LAST_REDIRECTS_SHOWN:]))
+    redirect_chain = " → ".join(map(bare, answer.redirects[-_LAST_REDIRECTS_SHOWN:]))
     if answer.loops:
-        return f"a redirect loop: {way}"
-    return f"HTTP {answer.response.status}" + (f" after a redirect to {way}" if way else "")
+        return f"a redirect loop: {redirect_chain}"
+    return f"HTTP {answer.response.status}" + (
+        f" after a redirect to {redirect_chain}" if redirect_chain else ""
+    )

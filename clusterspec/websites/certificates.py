@@ -27,71 +27,75 @@ from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import front_page
 
-_LEAST_TIME_LEFT = timedelta(days=10)
+_MIN_VALIDITY = timedelta(days=10)
 
 
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield the result of each address of a host."""
     visits = survey.visits[host.name].values()
-    shown = {visit.endpoint: visit.handshake for visit in visits if isinstance(visit.handshake, Handshake)}
-    if not shown and (host.tls or not survey.answering(host)):
+    handshakes = {
+        visit.endpoint: visit.handshake for visit in visits if isinstance(visit.handshake, Handshake)
+    }
+    if not handshakes and (host.tls or not survey.answering(host)):
         yield Undecided(host.name, NO_ANSWER, blocked=True)
-    elif not shown:
+    elif not handshakes:
         yield Undecided(host.name, "the host does not use TLS")
-    for endpoint, handshake in shown.items():
-        is_alone = any(other.verified and other.not_after > handshake.not_after for other in shown.values())
-        is_alone |= not handshake.verified and any(other.verified for other in shown.values())
-        yield from _of_handshake(survey, host, endpoint, handshake, is_alone=is_alone)
+    for endpoint, handshake in handshakes.items():
+        is_alone = any(
+            other.verified and other.not_after > handshake.not_after for other in handshakes.values()
+        )
+        is_alone |= not handshake.verified and any(other.verified for other in handshakes.values())
+        yield from _check_handshake(survey, host, endpoint, handshake, is_alone=is_alone)
 
 
-def _of_handshake(
-    survey: Survey, host: PublishedHost, endpoint: Endpoint, shown: Handshake, *, is_alone: bool
+def _check_handshake(
+    survey: Survey, host: PublishedHost, endpoint: Endpoint, handshake: Handshake, *, is_alone: bool
 ) -> Iterator[Result]:
     """Check one address's certificate. `is_alone` means that another address has a better certificate."""
     snapshot, now = survey.snapshot, datetime.now(UTC)
-    failure = FailedRequest(host, endpoint, front_page(host)[0] or host.served[0], str(shown), "tls")
-    declared = _certificates(snapshot, host.name)
-    is_current = shown.covers(host.name) and shown.not_before <= now < shown.not_after
+    failure = FailedRequest(host, endpoint, front_page(host)[0] or host.served[0], str(handshake), "tls")
+    declared = _find_certificates(snapshot, host.name)
+    is_current = handshake.covers(host.name) and handshake.not_before <= now < handshake.not_after
     # TLS passthrough is often meant for clients that trust a private CA.
     is_for_own_clients = failure.path.protocol == "tls" or (
         is_private(endpoint.address) and any(_has_private_issuer(snapshot, ref) for ref in declared)
     )
-    is_usable = shown.verified or (is_current and is_for_own_clients and not is_alone)
+    is_usable = handshake.verified or (is_current and is_for_own_clients and not is_alone)
     subject = Ref("Address", "", endpoint.address) if is_alone else Ref("Host", "", host.name)
     if not is_usable:
-        why = (
-            shown.why_not
-            if shown.covers(host.name)
-            else f"it is for {', '.join(shown.sans) or shown.subject}"
+        reason = (
+            handshake.why_not
+            if handshake.covers(host.name)
+            else f"it is for {', '.join(handshake.sans) or handshake.subject}"
         )
         cause = Finding.of(
-            SERVED_CERTIFICATE_INVALID, subject, f"the certificate of {host.name} at {endpoint}: {why}"
+            SERVED_CERTIFICATE_INVALID, subject, f"the certificate of {host.name} at {endpoint}: {reason}"
         )
         if is_current:
             advice = (
                 "Serve the full certificate chain. For a private CA, set cluster.ca_file in inventory.toml."
             )
             cause = replace(cause, remediation=advice)
-        found = [] if is_alone else requests.in_the_objects(snapshot, failure)
+        causes = [] if is_alone else requests.in_the_objects(snapshot, failure)
         affects = () if is_alone else (host.name,)
-        yield from (replace(cause, affects=affects) for cause in found or [with_way(cause, failure)])
+        yield from (replace(cause, affects=affects) for cause in causes or [with_way(cause, failure)])
         return
-    if not shown.verified:
+    if not handshake.verified:
         yield Finding.of(
-            PRIVATE_AUTHORITY, Ref("Authority", "", shown.issuer), f"it signed the certificate of {host.name}"
+            PRIVATE_AUTHORITY,
+            Ref("Authority", "", handshake.issuer),
+            f"it signed the certificate of {host.name}",
         )
-    if shown.not_after - now > _LEAST_TIME_LEFT or any(
-        _renews(item, shown, now) for item in declared.values()
+    if handshake.not_after - now > _MIN_VALIDITY or any(
+        _is_renewal_scheduled(item, handshake, now) for item in declared.values()
     ):
-        yield Kept(host.name, f"{endpoint}: {shown}")
+        yield Kept(host.name, f"{endpoint}: {handshake}")
     else:
-        message = (
-            f"the certificate of {host.name} at {endpoint} expires at {shown.not_after:%Y-%m-%d %H:%M} UTC"
-        )
+        message = f"the certificate of {host.name} at {endpoint} expires at {handshake.not_after:%Y-%m-%d %H:%M} UTC"
         yield replace(with_way(Finding.of(SERVED_CERTIFICATE_ENDING, subject, message), failure), latent=True)
 
 
-def _certificates(snapshot: Snapshot, host: str) -> dict[Ref, JsonObject]:
+def _find_certificates(snapshot: Snapshot, host: str) -> dict[Ref, JsonObject]:
     return {
         certificate: item
         for certificate, item in snapshot.of("Certificate").items()
@@ -107,8 +111,8 @@ def _has_private_issuer(snapshot: Snapshot, certificate: Ref) -> bool:
     return any(issuer and "acme" not in table(issuer, "spec") for issuer in issuers)
 
 
-def _renews(certificate: JsonObject, shown: Handshake, now: datetime) -> bool:
+def _is_renewal_scheduled(certificate: JsonObject, handshake: Handshake, now: datetime) -> bool:
     """Whether the served certificate is cert-manager's current one and its renewal is still ahead."""
     status = table(certificate, "status")
     renewal = moment(status.get("renewalTime"))
-    return moment(status.get("notAfter")) == shown.not_after and renewal is not None and renewal > now
+    return moment(status.get("notAfter")) == handshake.not_after and renewal is not None and renewal > now

@@ -24,16 +24,18 @@ _FEATURE = "networking/websites.feature"
 
 def of_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
     """Yield a scenario record for each website requirement."""
-    written = verdicts.of_feature(_FEATURE)
-    for promise in checks.PROMISES:
-        outcome = checks.outcome(survey, promise)
+    records = verdicts.of_feature(_FEATURE)
+    for requirement in checks.PROMISES:
+        outcome = checks.outcome(survey, requirement)
         if not outcome.is_decided:
             verdict = Verdict.UNKNOWN if outcome.obstacle else Verdict.UNSUPPORTED
-            why = outcome.obstacle or checks.why_unsupported(survey, promise, outcome)
-            yield _with_verdict(written[promise], verdict, why)
+            reason = outcome.obstacle or checks.why_unsupported(survey, requirement, outcome)
+            yield _with_verdict(records[requirement], verdict, reason)
             continue
-        seen = [Observation(kept.host, kept.seen) for kept in outcome.kept]
-        scenario = _judged(written[promise], outcome.findings, seen, survey.snapshot, accepted)
+        observations = [Observation(kept.host, kept.seen) for kept in outcome.kept]
+        scenario = _apply_findings(
+            records[requirement], outcome.findings, observations, survey.snapshot, accepted
+        )
         yield replace(scenario, not_judged=(*outcome.gaps, *checks.stand_in(survey)))
 
 
@@ -47,53 +49,53 @@ def of_visitors(
 
     starts: additional login paths, by host. earlier: the previous record of `promises.STILL_SERVED`.
     """
-    promised = tuple(of_websites(survey, accepted))
-    basic = (result for result in promised if result.id in {promises.RESOLVE, promises.ANSWER})
+    website_records = tuple(of_websites(survey, accepted))
+    basic = (result for result in website_records if result.id in {promises.RESOLVE, promises.ANSWER})
     down = {
         host for result in basic for cause in (*result.diagnosis, *result.accepted) for host in cause.affects
     }
-    ways = sign_in.ways(survey, starts, down)
-    compared = losses.compare(survey, ways, [*served.recalled(earlier)], down)
-    logins = Outcome.of(result for way in ways for result in way.results)
-    of_logins = _own(
+    flows = sign_in.ways(survey, starts, down)
+    compared = losses.compare(survey, flows, [*served.recalled(earlier)], down)
+    logins = Outcome.of(result for flow in flows for result in flow.results)
+    login_record = _build_check_scenario(
         promises.SIGN_IN, "every login leads to a provider that accepts it, and back to its callback"
     )
     if logins.is_decided:
-        seen = [Observation(kept.host, kept.seen) for kept in logins.kept]
-        of_logins = _judged(of_logins, logins.findings, seen, survey.snapshot, accepted)
+        observations = [Observation(kept.host, kept.seen) for kept in logins.kept]
+        login_record = _apply_findings(login_record, logins.findings, observations, survey.snapshot, accepted)
     else:
-        of_logins = _with_verdict(
-            of_logins, Verdict.UNSUPPORTED, "there is no host with a login at a provider"
+        login_record = _with_verdict(
+            login_record, Verdict.UNSUPPORTED, "there is no host with a login at a provider"
         )
-    of_losses = _own(
+    regression_record = _build_check_scenario(
         promises.STILL_SERVED, "what an earlier run was served is still served, or no longer published"
     )
     if compared.served or compared.findings:
-        seen = [one.observation() for one in compared.served]
-        of_losses = _judged(
-            of_losses, Outcome.of(compared.findings).findings, seen, survey.snapshot, accepted
+        observations = [entry.observation() for entry in compared.served]
+        regression_record = _apply_findings(
+            regression_record, Outcome.of(compared.findings).findings, observations, survey.snapshot, accepted
         )
     else:
-        of_losses = _with_verdict(of_losses, Verdict.UNSUPPORTED, "there is no website")
+        regression_record = _with_verdict(regression_record, Verdict.UNSUPPORTED, "there is no website")
     # A script-only page is not a gap in coverage if the host's login was found at another URL.
-    found = {way.entrance.host for way in ways if way.entrance.login}
+    hosts_with_login = {flow.entrance.host for flow in flows if flow.entrance.login}
     hidden = (
         result
-        for way in ways
-        if way.entrance.login or way.entrance.host not in found
-        for result in way.results
+        for flow in flows
+        if flow.entrance.login or flow.entrance.host not in hosts_with_login
+        for result in flow.results
     )
-    return (*promised, replace(of_logins, not_judged=Outcome.of(hidden).gaps), of_losses)
+    return (*website_records, replace(login_record, not_judged=Outcome.of(hidden).gaps), regression_record)
 
 
-def _own(name: str, promise: str) -> Scenario:
+def _build_check_scenario(name: str, requirement: str) -> Scenario:
     """Build the record of a scenario that exists only in `check`; a full run uses the inventory instead."""
     return replace(
         verdicts.of_feature(_FEATURE)[promises.ANSWER],
         id=name,
-        name=promise.capitalize(),
+        name=requirement.capitalize(),
         description="",
-        steps=(Step("Then", promise, Verdict.NOT_RUN),),
+        steps=(Step("Then", requirement, Verdict.NOT_RUN),),
     )
 
 
@@ -101,7 +103,7 @@ def of_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -> S
     """Return the record of the scenario about the alerts that fire now."""
     # The feature's own scenario needs an inventory, and demands that there are critical rules.
     step = Step("Then", "no urgent alert fires", Verdict.NOT_RUN)
-    written = replace(
+    record = replace(
         verdicts.of_feature("observability/alerts.feature")[promises.CRITICAL_ALERTS],
         id=promises.URGENT_ALERTS,
         name="No urgent alert fires",
@@ -109,41 +111,41 @@ def of_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -> S
     )
     if snapshot.namespace:
         return _with_verdict(
-            written, Verdict.UNSUPPORTED, f"the check is limited to the namespace {snapshot.namespace}"
+            record, Verdict.UNSUPPORTED, f"the check is limited to the namespace {snapshot.namespace}"
         )
     try:
-        found = firing.firing(api)
+        alerts = firing.firing(api)
     except firing.Refused as error:
         return _with_verdict(
-            written, Verdict.UNSUPPORTED, f"the user may not read the alerts: {error.because}"
+            record, Verdict.UNSUPPORTED, f"the user may not read the alerts: {error.because}"
         )
     except CannotObserve as error:
-        return _with_verdict(written, Verdict.UNKNOWN, str(error))
-    if found is None:
-        return _with_verdict(written, Verdict.UNSUPPORTED, "there is no Alertmanager or Prometheus")
-    seen = [Observation("where the alerts were read", ", ".join(found.sources))]
-    return _judged(written, found.findings, seen, snapshot, accepted)
+        return _with_verdict(record, Verdict.UNKNOWN, str(error))
+    if alerts is None:
+        return _with_verdict(record, Verdict.UNSUPPORTED, "there is no Alertmanager or Prometheus")
+    observations = [Observation("where the alerts were read", ", ".join(alerts.sources))]
+    return _apply_findings(record, alerts.findings, observations, snapshot, accepted)
 
 
 def _with_verdict(
-    scenario: Scenario, verdict: Verdict, error: str, seen: Sequence[Observation] = ()
+    scenario: Scenario, verdict: Verdict, error: str, observations: Sequence[Observation] = ()
 ) -> Scenario:
     *before, last = (replace(step, verdict=verdict) for step in scenario.steps)
-    last = replace(last, error=error, observed=first_line(error), observations=tuple(seen))
+    last = replace(last, error=error, observed=first_line(error), observations=tuple(observations))
     return replace(scenario, verdict=verdict, reason=first_line(error), steps=(*before, last))
 
 
-def _judged(
+def _apply_findings(
     scenario: Scenario,
     findings: Sequence[Finding],
-    seen: Sequence[Observation],
+    observations: Sequence[Observation],
     snapshot: Snapshot,
     accepted: Sequence[Acceptance],
 ) -> Scenario:
-    found = results.sort(findings, snapshot.expectations, accepted, datetime.now(UTC).date())
-    verdict = Verdict.FAIL if found.open else Verdict.PASS
+    grouped = results.sort(findings, snapshot.expectations, accepted, datetime.now(UTC).date())
+    verdict = Verdict.FAIL if grouped.open else Verdict.PASS
     return verdicts.with_findings(
-        _with_verdict(scenario, verdict, "\n".join(map(str, found.open)), seen), found
+        _with_verdict(scenario, verdict, "\n".join(map(str, grouped.open)), observations), grouped
     )
 
 
@@ -155,7 +157,7 @@ def with_answers(applications: Sequence[Application], scenarios: Sequence[Scenar
     down = {host: cause for cause in causes for host in cause.affects}
     for application in applications:
         if application.kind == "Website" and (cause := down.get(application.name)):
-            named = {"object": cause.object, "reason": cause.reason}
-            yield replace(application, state="down", detail="", path=cause.path, **named)
+            cause_fields = {"object": cause.object, "reason": cause.reason}
+            yield replace(application, state="down", detail="", path=cause.path, **cause_fields)
         else:
             yield application

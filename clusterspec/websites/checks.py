@@ -43,7 +43,9 @@ PROMISES: Mapping[str, Promise] = {
     promises.CERTIFICATES: Promise(certificates.judge, "host with TLS"),
     promises.ENCODED_PATHS: Promise(passthrough.encoded_paths, "website"),
     promises.UPLOADS: Promise(passthrough.uploads, "website without a login"),
-    promises.WEBSOCKETS: Promise(passthrough.websockets, "website that accepts anonymous WebSocket connections"),
+    promises.WEBSOCKETS: Promise(
+        passthrough.websockets, "website that accepts anonymous WebSocket connections"
+    ),
     promises.LOGINS: Promise(logins.judge, "route with a login at the proxy"),
     promises.INTERNAL_HOSTS: Promise(internal.judge, "internal host beside a public address"),
 }
@@ -58,8 +60,7 @@ def outcome(survey: Survey, scenario: str) -> Outcome:
     results += (Undecided(name, "wildcard hosts are not requested") for name in survey.wildcards)
     unread = [kind for kind in ROUTE_KINDS if kind in survey.snapshot.unread]
     results += (
-        Undecided(f"{kind} hosts", f"{listed(unread)} could not be listed", blocked=True)
-        for kind in unread
+        Undecided(f"{kind} hosts", f"{listed(unread)} could not be listed", blocked=True) for kind in unread
     )
     return Outcome.of(results)
 
@@ -71,22 +72,26 @@ def findings(snapshot: Snapshot, hosts: Iterable[str] | None, visitor: Visitor) 
 
 def of_all_promises(survey: Survey) -> tuple[Finding, ...]:
     """Return the problems and warnings of the hosts of a survey, each once."""
-    return Outcome.of(found for scenario in PROMISES for found in outcome(survey, scenario).findings).findings
+    return Outcome.of(
+        finding for scenario in PROMISES for finding in outcome(survey, scenario).findings
+    ).findings
 
 
 def why_unsupported(survey: Survey, scenario: str, undecided: Outcome) -> str:
     """Explain why a requirement applies to no host."""
     noun = PROMISES[scenario].noun if survey.hosts else _ANY_HOST
-    return "; ".join((f"there is no {noun}", *(f"{gap.what} not checked: {gap.why}" for gap in undecided.gaps)))
+    return "; ".join(
+        (f"there is no {noun}", *(f"{gap.what} not checked: {gap.why}" for gap in undecided.gaps))
+    )
 
 
 def stand_in(survey: Survey) -> tuple[NotJudged, ...]:
     """Return a "not checked" entry for possibly public hosts that were requested only from the workstation."""
-    asked = [
+    hostnames = [
         name
-        for name, found in survey.names.items()
-        if found.vantage is not survey.visitor.internet and not survey.hosts[name].internal
+        for name, resolution in survey.names.items()
+        if resolution.vantage is not survey.visitor.internet and not survey.hosts[name].internal
     ]
-    why = f"the requests were sent from {survey.visitor.workstation.name}"
-    what = f"access from the internet to {counted(len(asked), 'host')}"
-    return (NotJudged(len(asked), what, why, tuple(asked)),) if asked else ()
+    reason = f"the requests were sent from {survey.visitor.workstation.name}"
+    subject = f"access from the internet to {counted(len(hostnames), 'host')}"
+    return (NotJudged(len(hostnames), subject, reason, tuple(hostnames)),) if hostnames else ()

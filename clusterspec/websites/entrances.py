@@ -10,7 +10,7 @@ from clusterspec.probes.oidc import offers
 from clusterspec.probes.oidc.entrances import Entrance
 from clusterspec.probes.oidc.walk import host_of
 
-_MOST_PATHS = 3
+_MAX_PATHS = 3
 
 
 def addresses(hosts: Mapping[str, PublishedHost]) -> dict[str, Ref]:
@@ -28,19 +28,19 @@ def websites(entrances: Collection[Entrance], provider: str) -> list[Entrance]:
 
     A proxy that receives other hosts' callbacks is excluded, because it may have no application behind it.
     """
-    leading = [entrance for entrance in entrances if entrance.provider == provider]
-    callbacks = ((entrance.host, entrance.request) for entrance in leading)
+    using_provider = [entrance for entrance in entrances if entrance.provider == provider]
+    callbacks = ((entrance.host, entrance.request) for entrance in using_provider)
     proxies = {
         host_of(request.redirect_uri)
         for host, request in callbacks
         if request and host_of(request.redirect_uri) != host
     }
-    first: dict[str, Entrance] = {}
-    for entrance in leading:
+    first_by_host: dict[str, Entrance] = {}
+    for entrance in using_provider:
         is_page = not offers.rank("", entrance.url)
         if is_page and entrance.host not in proxies:
-            first.setdefault(entrance.host, entrance)
-    return list(first.values())
+            first_by_host.setdefault(entrance.host, entrance)
+    return list(first_by_host.values())
 
 
 def paths(host: PublishedHost) -> dict[str, Ref]:
@@ -50,7 +50,7 @@ def paths(host: PublishedHost) -> dict[str, Ref]:
         return bool(offers.rank("", path.sample)), len(path.sample)
 
     pages = sorted((path for path in host.served if path.sample and path.protocol != "grpc"), key=order)
-    found: dict[str, Ref] = {}
+    route_by_path: dict[str, Ref] = {}
     for path in (*pages[:1], *(path for path in pages if path.logins)):
-        found.setdefault(path.sample, path.route)
-    return dict(list(found.items())[:_MOST_PATHS])
+        route_by_path.setdefault(path.sample, path.route)
+    return dict(list(route_by_path.items())[:_MAX_PATHS])

@@ -31,9 +31,9 @@ class _Reader(HTMLParser):
         self.paths: list[str] = []
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = {name: value or "" for name, value in attrs}
-        is_sheet = tag == "link" and given.get("rel", "").lower() == "stylesheet"
-        link = given.get("src" if tag == "script" else "href", "").strip()
+        attributes = {name: value or "" for name, value in attrs}
+        is_sheet = tag == "link" and attributes.get("rel", "").lower() == "stylesheet"
+        link = attributes.get("src" if tag == "script" else "href", "").strip()
         with suppress(ValueError):
             if link and tag == "base":
                 self._base = urljoin(self._base, link)

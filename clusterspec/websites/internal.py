@@ -25,8 +25,8 @@ from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import front_page, is_for_the_inside
 
-_MOST_ADDRESSES = 6
-_MOST_PATHS = 3
+_MAX_ADDRESSES = 6
+_MAX_PATHS = 3
 
 
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
@@ -39,17 +39,23 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         why = "testing an allowlist of private addresses needs a vantage point on the internet"
         yield Undecided(host.name, why)
         return
-    rule, inside = _witness(survey, host) or (rule, None)
+    rule, internal_response = _fetch_control_response(survey, host) or (rule, None)
     entrances = _public_entrances(survey, host)
     if not entrances:
         yield Undecided(host.name, "the host is internal, and no public address of the cluster responds")
-    for entrance, is_sure in list(entrances.items())[:_MOST_ADDRESSES]:
-        answer = exchange.ask(entrance, rule.sample)
-        failure = FailedRequest(host, entrance, rule, described(answer))
-        if inside and _is_of_the_application(answer) and _is_the_same(answer, inside):
+    for entrance, is_sure in list(entrances.items())[:_MAX_ADDRESSES]:
+        response = exchange.ask(entrance, rule.sample)
+        failure = FailedRequest(host, entrance, rule, described(response))
+        if (
+            internal_response
+            and _is_application_response(response)
+            and _is_same_response(response, internal_response)
+        ):
             internal = next((listener for listener in host.listeners if listener.internal), None)
-            meant = f"it is meant for {internal}" if internal else "it admits only private addresses"
-            message = f"{host.name} is served at {entrance} to {entrance.vantage.name}, although {meant}"
+            restriction = f"it is meant for {internal}" if internal else "it admits only private addresses"
+            message = (
+                f"{host.name} is served at {entrance} to {entrance.vantage.name}, although {restriction}"
+            )
             # With split DNS, the workstation does not see that such a host has a public name too.
             is_doubtful = not is_sure or (is_on_both and survey.visitor.internet is None)
             cause = Finding.of(
@@ -57,7 +63,7 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
             )
             advice = "Take the public Gateway out of its parentRefs, unless it is meant to be public."
             yield with_way(replace(cause, remediation=advice) if is_on_both else cause, failure)
-        elif inside:
+        elif internal_response:
             yield Kept(host.name, str(failure))
         else:
             # A host that is down proves nothing, because it is not served anywhere.
@@ -70,13 +76,13 @@ def _has_only_an_internal_name(survey: Survey, host: PublishedHost) -> bool:
     return any(listener.internal for listener in host.listeners) and all(map(is_private, addresses))
 
 
-def _witness(survey: Survey, host: PublishedHost) -> tuple[Path, Response] | None:
+def _fetch_control_response(survey: Survey, host: PublishedHost) -> tuple[Path, Response] | None:
     """Return a rule at which the application responds internally, and its response, as a positive control."""
     rules = [path for path in host.served if path.protocol == "http" and path.sample]
     for endpoint in survey.answering(host)[:1]:
-        for rule in sorted(rules, key=lambda path: len(path.sample))[:_MOST_PATHS]:
-            if _is_of_the_application(answer := exchange.ask(endpoint, rule.sample)):
-                return rule, answer
+        for rule in sorted(rules, key=lambda path: len(path.sample))[:_MAX_PATHS]:
+            if _is_application_response(response := exchange.ask(endpoint, rule.sample)):
+                return rule, response
     return None
 
 
@@ -100,12 +106,16 @@ def _public_entrances(survey: Survey, host: PublishedHost) -> dict[Endpoint, boo
     return entrances
 
 
-def _is_of_the_application(answer: Response | NetworkFailure) -> TypeGuard[Response]:
-    if not isinstance(answer, Response) or looks_like_a_proxy(answer):
+def _is_application_response(response: Response | NetworkFailure) -> TypeGuard[Response]:
+    if not isinstance(response, Response) or looks_like_a_proxy(response):
         return False
-    return answer.status != HTTPStatus.FORBIDDEN and answer.status < HTTPStatus.INTERNAL_SERVER_ERROR
+    return response.status != HTTPStatus.FORBIDDEN and response.status < HTTPStatus.INTERNAL_SERVER_ERROR
 
 
-def _is_the_same(answer: Response, inside: Response) -> bool:
+def _is_same_response(response: Response, internal_response: Response) -> bool:
     """Whether the public response matches the internal one, rather than being a default backend's page."""
-    return described(answer) == described(inside) if answer.status in REDIRECTS else alike(answer, inside)
+    return (
+        described(response) == described(internal_response)
+        if response.status in REDIRECTS
+        else alike(response, internal_response)
+    )

@@ -19,7 +19,7 @@ from clusterspec.websites.browser import described, fails, looks_like_a_proxy
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 
-_MOST_PATHS = 20
+_MAX_PATHS = 20
 
 
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
@@ -28,33 +28,37 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     paths = [
         path
         for path in host.paths
-        if (path.logins or _bypassed(host, path))
+        if (path.logins or _find_bypassed_rule(host, path))
         and not path.redirects
-        and not any(meant.matches(path.sample) and len(meant.value) >= len(path.sample) for meant in public)
-    ]
-    askable = [path for path in paths if path.sample and path.protocol == "http"][:_MOST_PATHS]
-    if len(askable) < len(paths):
-        yield Undecided(
-            host.name, "some protected paths were skipped because they match on patterns or headers, or there are too many"
+        and not any(
+            public_path.matches(path.sample) and len(public_path.value) >= len(path.sample)
+            for public_path in public
         )
-    if askable and not survey.answering(host):
+    ]
+    testable = [path for path in paths if path.sample and path.protocol == "http"][:_MAX_PATHS]
+    if len(testable) < len(paths):
+        yield Undecided(
+            host.name,
+            "some protected paths were skipped because they match on patterns or headers, or there are too many",
+        )
+    if testable and not survey.answering(host):
         yield Undecided(host.name, NO_ANSWER, blocked=True)
-    for path in askable:
-        for endpoint in _endpoints(survey, host, path):
-            yield from _of_path(survey, host, endpoint, path)
+    for path in testable:
+        for endpoint in _list_endpoints(survey, host, path):
+            yield from _check_path(survey, host, endpoint, path)
 
 
-def _bypassed(host: PublishedHost, path: Path) -> Path | None:
+def _find_bypassed_rule(host: PublishedHost, path: Path) -> Path | None:
     """Return the protected rule that would get the requests of an unprotected one with the same Service."""
-    above = (
+    covering_rules = (
         protected
         for protected in host.protected
         if protected.matches(path.sample or path.value) and {*protected.backends} & {*path.backends}
     )
-    return None if path.guards else next(above, None)
+    return None if path.guards else next(covering_rules, None)
 
 
-def _endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endpoint]:
+def _list_endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endpoint]:
     """Yield the endpoints for a path. Plain HTTP listeners count too: they may expose what HTTPS protects."""
     for endpoint in survey.answering(host):
         if path in host.served:
@@ -63,10 +67,10 @@ def _endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endp
             yield from (replace(endpoint, port=listener.port, tls=False) for listener in path.listeners[:1])
 
 
-def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path) -> Iterator[Result]:
+def _check_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path) -> Iterator[Result]:
     page = survey.page(endpoint, path.sample)
     failure = FailedRequest(host, endpoint, path, described(page))
-    bypassed = _bypassed(host, path)
+    bypassed = _find_bypassed_rule(host, path)
     barrier = _find_barrier(page, host.name) if isinstance(page, Page) else NO_BARRIER
     if barrier.evidence:
         yield Kept(host.name, f"{failure.url} at {endpoint}: {barrier.evidence}")
@@ -77,15 +81,15 @@ def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path
     elif bypassed:
         message = f"{failure.url} is served without a login, although {bypassed.logins[0]} protects {bypassed.value}"
         # A separate route for one path is the usual way to make a deliberate exception.
-        is_meant = bypassed.route != path.route and path.sample != bypassed.sample
+        is_intended = bypassed.route != path.route and path.sample != bypassed.sample
         yield with_way(
-            Finding.of(PATH_WITHOUT_LOGIN, path.route, message, level="warning" if is_meant else "problem"),
+            Finding.of(
+                PATH_WITHOUT_LOGIN, path.route, message, level="warning" if is_intended else "problem"
+            ),
             failure,
         )
     elif endpoint.vantage is not survey.visitor.internet and len(path.logins) < len(path.guards):
-        yield Undecided(
-            host.name, "the workstation's IP address may be exempt from the login", blocked=True
-        )
+        yield Undecided(host.name, "the workstation's IP address may be exempt from the login", blocked=True)
     else:
         guard = path.logins[0]
         message = f"{failure.url} returns {failure.seen} to an anonymous user, despite its {guard.setting}"

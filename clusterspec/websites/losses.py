@@ -28,12 +28,12 @@ from clusterspec.websites.sign_in import Way
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visits import front_page
 
-_MOST_PATHS = 20
-_MOST_FILES = 3
+_MAX_PATHS = 20
+_MAX_FILES = 3
 _HOSTS_AT_ONCE = 16
-_REMEMBERED = timedelta(days=7)
+_WARNING_PERIOD = timedelta(days=7)
 """A regression remains a warning for this long. After that it is assumed to be intended."""
-_WORSE: Mapping[State, Collection[State]] = {
+_WORSE_STATES: Mapping[State, Collection[State]] = {
     "open": ("refused", "answers", "missing", "fails"),
     "login": ("refused", "answers", "missing", "fails"),
     "answers": ("missing", "fails"),
@@ -59,20 +59,22 @@ def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down:
         if name not in down
         for endpoint in survey.answering(host)[:1]
     }
-    found = at_once(
+    comparisons = at_once(
         lambda name: _Host(survey, endpoints[name], ways, before).compared(), endpoints, most=_HOSTS_AT_ONCE
     )
     snapshot = survey.snapshot
     sees_all = not snapshot.namespace and snapshot.unread.keys().isdisjoint(ROUTE_KINDS)
-    others = [was for was in before if was.host not in endpoints]
-    gone = dict.fromkeys(was.host for was in others if sees_all and was.host not in survey.hosts)
+    others = [previous for previous in before if previous.host not in endpoints]
+    gone = dict.fromkeys(
+        previous.host for previous in others if sees_all and previous.host not in survey.hosts
+    )
     return Compared(
         (
-            *(one for host in found.values() for one in host.served),
-            *(was for was in others if was.host not in gone),
+            *(entry for host in comparisons.values() for entry in host.served),
+            *(previous for previous in others if previous.host not in gone),
         ),
         (
-            *(finding for host in found.values() for finding in host.findings),
+            *(finding for host in comparisons.values() for finding in host.findings),
             *(Finding.of(UNPUBLISHED, Ref("Host", "", name), "no route names it any more") for name in gone),
         ),
     )
@@ -84,46 +86,59 @@ class _Host:
     ) -> None:
         self._survey, self._endpoint, self._host = survey, endpoint, survey.hosts[endpoint.name]
         self._ways = [way for way in ways if way.entrance.host == endpoint.name]
-        self._before = {was.key: was for was in before if was.host == endpoint.name}
+        self._before = {previous.key: previous for previous in before if previous.host == endpoint.name}
         self._front = front_page(self._host)[1]
-        self._titles_of_others = {was.title: was for was in before if was.host != endpoint.name and was.title}
+        self._titles_of_others = {
+            previous.title: previous
+            for previous in before
+            if previous.host != endpoint.name and previous.title
+        }
         self._declared = _declared(self._host)
-        self._now = {one.key: one for one in self._asked()}
+        self._now = {entry.key: entry for entry in self._fetch_all()}
 
     def compared(self) -> Compared:
         taken = self._survey.snapshot.taken
-        kept, findings = dict(self._now), list[Finding]()
-        for key, was in self._before.items():
-            now, since = self._now.get(key), text.moment(was.lost)
-            finding = self._difference(was, now) if now else None
-            if now is None and was.part != "page" and (was.host, was.path, "page") in self._now:
-                kept[key] = was
+        baseline, findings = dict(self._now), list[Finding]()
+        for key, previous in self._before.items():
+            latest, since = self._now.get(key), text.moment(previous.lost)
+            finding = self._find_regression(previous, latest) if latest else None
+            if (
+                latest is None
+                and previous.part != "page"
+                and (previous.host, previous.path, "page") in self._now
+            ):
+                baseline[key] = previous
             elif finding and finding.warning:
                 findings.append(finding)
-            elif finding and (since is None or taken - since < _REMEMBERED):
+            elif finding and (since is None or taken - since < _WARNING_PERIOD):
                 findings.append(
-                    replace(finding, level="warning", affects=(), since=was.lost) if since else finding
+                    replace(finding, level="warning", affects=(), since=previous.lost) if since else finding
                 )
-                kept[key] = replace(was, lost=was.lost or text.timestamp(taken))
-        current = (
-            one for one in kept.values() if one.lost or one.part != "page" or one.path in self._declared
+                baseline[key] = replace(previous, lost=previous.lost or text.timestamp(taken))
+        retained = (
+            entry
+            for entry in baseline.values()
+            if entry.lost or entry.part != "page" or entry.path in self._declared
         )
-        return Compared(tuple(current), tuple(replace(found, hosts=(self._host.name,)) for found in findings))
+        return Compared(
+            tuple(retained),
+            tuple(replace(host_finding, hosts=(self._host.name,)) for host_finding in findings),
+        )
 
-    def _asked(self) -> Iterator[Served]:
-        former = (was.path for was in self._before.values() if was.part == "page")
-        for path in dict.fromkeys((*self._declared[:_MOST_PATHS], *former)):
-            yield from self._at(path)
+    def _fetch_all(self) -> Iterator[Served]:
+        former = (previous.path for previous in self._before.values() if previous.part == "page")
+        for path in dict.fromkeys((*self._declared[:_MAX_PATHS], *former)):
+            yield from self._fetch_path(path)
         for way in self._ways:
-            yield from self._of_login(way)
+            yield from self._record_login(way)
 
-    def _at(self, path: str) -> Iterator[Served]:
+    def _fetch_path(self, path: str) -> Iterator[Served]:
         rule = self._host.path_for(path)
         if rule and answers.is_idle(self._survey.snapshot, rule):
             return
         answer = self._survey.page(self._endpoint, path)
         is_own = isinstance(answer, Page) and answer.served and host_of(answer.url) == self._host.name
-        state, seen = self._state(answer)
+        state, seen = self._classify_response(answer)
         if state == "open" and rule and rule.logins and not is_own:
             state = "login"
         services = " ".join(sorted(str(backend.service) for backend in (rule.backends if rule else ())))
@@ -131,23 +146,23 @@ class _Host:
             self._host.name, path, "page", state, seen, services, served.title_of(answer) if is_own else ""
         )
         if path == self._front and is_own and isinstance(answer, Page):
-            yield from self._files(answer)
+            yield from self._check_assets(answer)
 
-    def _state(self, answer: Answer) -> tuple[State, str]:
+    def _classify_response(self, answer: Answer) -> tuple[State, str]:
         """Classify a response. Redirects to unpublished sibling hosts are followed, since they may be broken."""
-        state, stranger = served.state_of(answer), sign_in.stranger_at(self._survey, self._host)
+        state, anonymous_client = served.state_of(answer), sign_in.stranger_at(self._survey, self._host)
         if isinstance(answer, Page) and state == "open" and answer.response.status in REDIRECTS:
             target = answer.redirects[-1] if answer.redirects else ""
-            if host_of(target) not in self._survey.hosts and stranger.may_ask(host_of(target)):
-                end = stranger.page(target)
+            if host_of(target) not in self._survey.hosts and anonymous_client.may_ask(host_of(target)):
+                end = anonymous_client.page(target)
                 state = "fails" if isinstance(end, NetworkFailure) else served.of_status(end.status)
                 return state, f"a redirect to {bare(target)}, and there {end}"
         return state, described(answer)
 
-    def _files(self, page: Page) -> Iterator[Served]:
+    def _check_assets(self, page: Page) -> Iterator[Served]:
         """Check the scripts and style sheets that the page uses now, since their names change with each version."""
-        paths = files.of_page(page)[:_MOST_FILES]
-        failures = [why for path in paths if (why := self._failure_of_file(path))]
+        paths = files.of_page(page)[:_MAX_FILES]
+        failures = [failure for path in paths if (failure := self._describe_asset_failure(path))]
         if failures:
             # A working application may refer to a single missing file.
             state: State = "missing" if len(failures) == len(paths) else "unclear"
@@ -155,107 +170,130 @@ class _Host:
         elif paths:
             yield Served(self._host.name, self._front, "files", "open", "they are served")
 
-    def _failure_of_file(self, path: str) -> str:
+    def _describe_asset_failure(self, path: str) -> str:
         answer = self._survey.page(self._endpoint, path)
         if served.state_of(answer) not in {"open", "unclear"}:
             return f"{bare(path)} returns {described(answer)}"
         is_page = served.title_of(answer) and path.partition("?")[0].endswith((".js", ".css"))
         return f"{bare(path)} returns an HTML page" if is_page else ""
 
-    def _of_login(self, way: Way) -> Iterator[Served]:
+    def _record_login(self, way: Way) -> Iterator[Served]:
         entrance, request, callback = way.entrance, way.entrance.request, way.callback
         place = self._host.name, urlsplit(entrance.url).path
-        is_named = any(isinstance(result, Finding) for result in way.results)
+        is_reported = any(isinstance(result, Finding) for result in way.results)
         if entrance.login:
             client = f" as {request.client_id}, back to {bare(request.redirect_uri)}" if request else ""
             yield Served(*place, "login", "login", f"{bare(entrance.login)}{client}")
         elif (*place, "login") in self._before and not (
-            is_named or isinstance(entrance.answer, NetworkFailure)
+            is_reported or isinstance(entrance.answer, NetworkFailure)
         ):
             yield Served(*place, "login", "missing", str(entrance))
         if request and callback and not isinstance(callback, NetworkFailure):
-            state = "unclear" if is_named else served.of_status(callback.status)
+            state = "unclear" if is_reported else served.of_status(callback.status)
             yield Served(
                 *place, "callback", state, f"{bare(request.redirect_uri)} returns HTTP {callback.status}"
             )
 
-    def _difference(self, was: Served, now: Served) -> Finding | None:
-        rule, url = self._host.path_for(was.path), self._endpoint.url(was.path)
+    def _find_regression(self, previous: Served, latest: Served) -> Finding | None:
+        rule, url = self._host.path_for(previous.path), self._endpoint.url(previous.path)
         route = rule.route if rule else self._host.routes[0]
-        if was.part == "page":
-            missed = self._still_used(was)
-            return Finding.of(NO_LONGER_SERVED, route, missed) if missed else self._of_page(was, now, route)
-        if now.state != "missing" or was.state not in _WORSE:
+        if previous.part == "page":
+            missed = self._describe_remaining_use(previous)
+            return (
+                Finding.of(NO_LONGER_SERVED, route, missed)
+                if missed
+                else self._compare_page(previous, latest, route)
+            )
+        if latest.state != "missing" or previous.state not in _WORSE_STATES:
             return None
-        if was.part == "login":
-            return Finding.of(LOGIN_GONE, route, f"{now.seen}; previously it led to {was.seen}")
-        what = f"the login callback of {url}" if was.part == "callback" else f"the files of {url}"
-        message = f"{what}: {now.seen}; previously: {was.seen}"
-        return Finding.of(NO_LONGER_SERVED, route, message, affects=(was.host,))
+        if previous.part == "login":
+            return Finding.of(LOGIN_GONE, route, f"{latest.seen}; previously it led to {previous.seen}")
+        subject = f"the login callback of {url}" if previous.part == "callback" else f"the files of {url}"
+        message = f"{subject}: {latest.seen}; previously: {previous.seen}"
+        return Finding.of(NO_LONGER_SERVED, route, message, affects=(previous.host,))
 
-    def _of_page(self, was: Served, now: Served, route: Ref) -> Finding | None:
-        url, is_declared = self._endpoint.url(was.path), was.path in self._declared
-        message = f"{url} returns {now.seen}; previously: {was.seen}"
-        down = (was.host,) if was.path == self._front else ()
-        if now.state in _WORSE.get(was.state, ()):
+    def _compare_page(self, previous: Served, latest: Served, route: Ref) -> Finding | None:
+        url, is_declared = self._endpoint.url(previous.path), previous.path in self._declared
+        message = f"{url} returns {latest.seen}; previously: {previous.seen}"
+        down = (previous.host,) if previous.path == self._front else ()
+        if latest.state in _WORSE_STATES.get(previous.state, ()):
             if is_declared:
                 return Finding.of(NO_LONGER_SERVED, route, message, affects=down)
-            return self._of_removed_path(was, route, message)
-        if (was.state, now.state) == ("login", "open") and (is_declared or self._is_laid_open(was, now)):
-            return Finding.of(LOGIN_GONE, route, f"{url} returns {now.seen} to an anonymous user; previously: {was.seen}")
-        if (was.state, now.state) == ("open", "login") and is_declared:
+            return self._report_removed_path(previous, route, message)
+        if (previous.state, latest.state) == ("login", "open") and (
+            is_declared or self._is_exposed_by_wider_rule(previous, latest)
+        ):
+            return Finding.of(
+                LOGIN_GONE,
+                route,
+                f"{url} returns {latest.seen} to an anonymous user; previously: {previous.seen}",
+            )
+        if (previous.state, latest.state) == ("open", "login") and is_declared:
             return Finding.of(LOGIN_ADDED, route, message)
-        other = self._titles_of_others.get(now.title)
-        if is_declared and other and was.title not in {"", now.title} and other.services != was.services:
+        other = self._titles_of_others.get(latest.title)
+        if (
+            is_declared
+            and other
+            and previous.title not in {"", latest.title}
+            and other.services != previous.services
+        ):
             return Finding.of(
                 NO_LONGER_SERVED, route, f"{url} now has the page of {other.host}", affects=down
             )
         return None
 
-    def _of_removed_path(self, was: Served, route: Ref, message: str) -> Finding:
+    def _report_removed_path(self, previous: Served, route: Ref, message: str) -> Finding:
         """Report a path that lost its route. If all new paths of its Service fail, assume a typo, not a move."""
-        pages = (now for now in self._now.values() if now.part == "page" and now.key not in self._before)
-        new = [now for now in pages if was.services and now.services == was.services]
-        if new and all(now.state in {"missing", "fails"} for now in new):
+        pages = (
+            latest
+            for latest in self._now.values()
+            if latest.part == "page" and latest.key not in self._before
+        )
+        new = [latest for latest in pages if previous.services and latest.services == previous.services]
+        if new and all(latest.state in {"missing", "fails"} for latest in new):
             message += f". Its Service is now at {new[0].path}, which returns {new[0].seen}"
             return Finding.of(NO_LONGER_SERVED, route, message)
-        return Finding.of(UNPUBLISHED, Ref("Host", "", was.host), f"no route names {was.path} any more")
+        return Finding.of(
+            UNPUBLISHED, Ref("Host", "", previous.host), f"no route names {previous.path} any more"
+        )
 
-    def _still_used(self, was: Served) -> str:
+    def _describe_remaining_use(self, previous: Served) -> str:
         """Describe an unrouted path whose Service still exists and that the front page still requests, or ""."""
         if (
-            was.path in {"/", *self._declared}
-            or was.state in {"refused", "fails"}
-            or not self._is_left_behind(was.services)
+            previous.path in {"/", *self._declared}
+            or previous.state in {"refused", "fails"}
+            or not self._is_unrouted_service(previous.services)
         ):
             return ""
         front = self._survey.page(self._endpoint, self._front or "/")
         if not (isinstance(front, Page) and front.served):
             return ""
-        scripts = (self._survey.page(self._endpoint, path) for path in files.of_page(front)[:_MOST_FILES])
-        for source in (one for one in (front, *scripts) if isinstance(one, Page) and one.served):
-            for path in files.named_below(was.path, source)[:1]:
+        scripts = (self._survey.page(self._endpoint, path) for path in files.of_page(front)[:_MAX_FILES])
+        for source in (page for page in (front, *scripts) if isinstance(page, Page) and page.served):
+            for path in files.named_below(previous.path, source)[:1]:
                 answer = self._survey.page(self._endpoint, path)
                 # A single-page application returns its front page for every path, which is not an API response.
                 is_front = isinstance(answer, Page) and answer.response.body == front.response.body
-                if served.state_of(answer) in {"missing", "fails"} or (is_front and not was.title):
+                if served.state_of(answer) in {"missing", "fails"} or (is_front and not previous.title):
                     return (
-                        f"no route leads from {was.path} to {was.services} any more, but {bare(source.url)} "
+                        f"no route leads from {previous.path} to {previous.services} any more, but {bare(source.url)} "
                         f"requests {path}, which returns {'the front page' if is_front else described(answer)}"
                     )
         return ""
 
-    def _is_left_behind(self, services: str) -> bool:
+    def _is_unrouted_service(self, services: str) -> bool:
         """Whether `services` names a single existing Service that no route uses."""
         paths = (path for host in self._survey.hosts.values() for path in host.served)
         routed = {str(backend.service) for path in paths for backend in path.backends}
         unrouted = {str(service) for service in self._survey.snapshot.of("Service")} - routed
         return services in unrouted
 
-    def _is_laid_open(self, was: Served, now: Served) -> bool:
+    def _is_exposed_by_wider_rule(self, previous: Served, latest: Served) -> bool:
         """Whether a wider rule now leads to the same Service, which has a page of its own at the path."""
-        page, front = (self._survey.page(self._endpoint, path) for path in (was.path, self._front or "/"))
-        if now.services != was.services or not (isinstance(page, Page) and isinstance(front, Page)):
+        page, front = (
+            self._survey.page(self._endpoint, path) for path in (previous.path, self._front or "/")
+        )
+        if latest.services != previous.services or not (isinstance(page, Page) and isinstance(front, Page)):
             return False
         return page.served and page.response.body != front.response.body
 

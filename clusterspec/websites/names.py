@@ -20,32 +20,38 @@ from clusterspec.websites.visits import is_for_the_inside
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield the result of one host."""
     name = survey.names[host.name]
-    asker = name.vantage.name
-    resolving = [survey.hosts[other] for other, found in survey.names.items() if found.addresses]
+    vantage_name = name.vantage.name
+    resolving = [survey.hosts[other] for other, resolution in survey.names.items() if resolution.addresses]
     if name.addresses:
-        yield Kept(host.name, f"{', '.join(name.addresses)} for {asker}")
+        yield Kept(host.name, f"{', '.join(name.addresses)} for {vantage_name}")
     elif not (name.denied or resolving):
-        yield Undecided(host.name, f"the resolver of {asker} does not answer", blocked=True)
+        yield Undecided(host.name, f"the resolver of {vantage_name} does not answer", blocked=True)
     elif is_for_the_inside(host) and not (survey.visitor.at_home or any(map(is_for_the_inside, resolving))):
-        yield Undecided(host.name, f"the host is internal, and {asker} resolves no internal name", blocked=True)
+        yield Undecided(
+            host.name, f"the host is internal, and {vantage_name} resolves no internal name", blocked=True
+        )
     else:
-        yield from _causes(survey.snapshot, host, f"{host.name} has no address for {asker}")
+        yield from _explain_missing_record(
+            survey.snapshot, host, f"{host.name} has no address for {vantage_name}"
+        )
 
 
-def _causes(snapshot: health.Snapshot, host: PublishedHost, seen: str) -> Iterator[Result]:
+def _explain_missing_record(
+    snapshot: health.Snapshot, host: PublishedHost, observed: str
+) -> Iterator[Result]:
     """Explain a missing DNS record. Records come from a route's status address, which unserved routes lack."""
     unaccepted = filter(None, (gateways.unaccepted(snapshot, host, route) for route in host.routes))
     findings = [*answers.ingress_class_findings(snapshot, host.name), *(() if host.listeners else unaccepted)]
     for finding in findings:
         cause = objects.explained(snapshot, finding)
-        yield replace(cause, affects=(host.name,)).quoting(seen)
+        yield replace(cause, affects=(host.name,)).quoting(observed)
     if not findings:
         cause = Finding.of(
-            NAME_NOT_RESOLVED, Ref("Name", "", host.name), seen, f"{host.routes[0]} publishes it"
+            NAME_NOT_RESOLVED, Ref("Name", "", host.name), observed, f"{host.routes[0]} publishes it"
         )
         yield replace(
             cause,
             remediation="Add the DNS record to the zone, or read the log of the controller that manages the records.",
             affects=(host.name,),
-            path=(Link(cause.object, BROKEN, seen),),
+            path=(Link(cause.object, BROKEN, observed),),
         )

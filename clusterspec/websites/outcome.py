@@ -52,11 +52,11 @@ class Outcome:
         findings = (result for result in results if isinstance(result, Finding))
         for finding in sorted(findings, key=lambda finding: (finding.warning, finding.suspect)):
             first = merged.get(finding, finding)
-            further = () if finding.message == first.message else (Evidence("also", finding.message),)
+            extra_evidence = () if finding.message == first.message else (Evidence("also", finding.message),)
             merged[finding] = replace(
                 first,
                 affects=tuple(dict.fromkeys((*first.affects, *finding.affects))),
-                evidence=tuple({str(quote): quote for quote in (*first.evidence, *further)}.values()),
+                evidence=tuple({str(quote): quote for quote in (*first.evidence, *extra_evidence)}.values()),
             )
         return cls(
             tuple(dict.fromkeys(result for result in results if isinstance(result, Kept))),
@@ -83,6 +83,6 @@ class Outcome:
         for entry in self.undecided:
             by_reason[entry.why].append(entry.host)
         return tuple(
-            NotJudged(len(hosts), counted(len(hosts), "host"), why, tuple(hosts))
-            for why, hosts in by_reason.items()
+            NotJudged(len(hosts), counted(len(hosts), "host"), reason, tuple(hosts))
+            for reason, hosts in by_reason.items()
         )

@@ -41,7 +41,7 @@ _RATE_LIMITS = (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.SERVICE_UNAVAILABLE)
 _ANNOUNCE_SECONDS = 2.0
 _UPLOAD_SECONDS = 30.0
 _USUAL_SOCKETS = ("/ws", "/websocket", "/api/websocket", "/socket.io/?EIO=4&transport=websocket")
-_MOST_SOCKET_PATHS = 10
+_MAX_SOCKET_PATHS = 10
 _BEHIND_A_LOGIN = "the application requires a login, so uploads and WebSockets were not tested"
 
 
@@ -57,11 +57,11 @@ class _Way:
     def unused(self) -> str:
         return f"{self.path.sample.rstrip('/')}/{_UNUSED_NAME}"
 
-    def failure(self, seen: str) -> FailedRequest:
-        return FailedRequest(self.host, self.endpoint, self.path, seen)
+    def failure(self, observed: str) -> FailedRequest:
+        return FailedRequest(self.host, self.endpoint, self.path, observed)
 
 
-def _way(survey: Survey, host: PublishedHost) -> _Way | Undecided:
+def _select_target(survey: Survey, host: PublishedHost) -> _Way | Undecided:
     paths = [
         path
         for path in host.served
@@ -84,151 +84,165 @@ def _is_served(survey: Survey, endpoint: Endpoint, path: Path) -> bool:
     if page.response.status != HTTPStatus.NOT_FOUND or page.redirects or path.rewrites:
         return True
     pod = survey.pod(endpoint, path)
-    return _status(pod.front) == HTTPStatus.NOT_FOUND if pod else bool(path.listeners)
+    return _get_status(pod.front) == HTTPStatus.NOT_FOUND if pod else bool(path.listeners)
 
 
-def _status(answer: Response | NetworkFailure | None) -> int:
-    return answer.status if isinstance(answer, Response) else 0
+def _get_status(response: Response | NetworkFailure | None) -> int:
+    return response.status if isinstance(response, Response) else 0
 
 
 def encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield whether the proxy passes encoded characters. They are tried one by one only if it refuses them together."""
-    if isinstance(way := _way(survey, host), Undecided):
-        yield way
+    if isinstance(target := _select_target(survey, host), Undecided):
+        yield target
         return
-    plain = exchange.ask(way.endpoint, f"{way.unused}-a")
+    plain = exchange.ask(target.endpoint, f"{target.unused}-a")
 
     def refusal(code: str) -> Response | NetworkFailure | None:
-        answer = exchange.ask(way.endpoint, f"{way.unused}{code}a")
-        is_usual = _status(answer) in {_status(plain), HTTPStatus.OK, *_RATE_LIMITS}
-        return None if is_usual else answer
+        response = exchange.ask(target.endpoint, f"{target.unused}{code}a")
+        is_usual = _get_status(response) in {_get_status(plain), HTTPStatus.OK, *_RATE_LIMITS}
+        return None if is_usual else response
 
     if not isinstance(plain, Response):
         yield Undecided(host.name, NO_ANSWER, blocked=True)
         return
-    answers = {code: refusal(code) for code in _ENCODED} if refusal("a".join(_ENCODED)) else {}
-    refused = {code: answer for code, answer in answers.items() if answer}
-    pod = survey.pod(way.endpoint, way.path) if refused else None
-    direct = {code: pod.ask(f"{way.unused}{code}a") for code in refused} if pod else {}
+    responses = {code: refusal(code) for code in _ENCODED} if refusal("a".join(_ENCODED)) else {}
+    refused = {code: response for code, response in responses.items() if response}
+    pod = survey.pod(target.endpoint, target.path) if refused else None
+    direct = {code: pod.ask(f"{target.unused}{code}a") for code in refused} if pod else {}
     refused = {
-        code: answer
-        for code, answer in refused.items()
-        if not direct.get(code) or _status(direct[code]) != _status(answer)
+        code: response
+        for code, response in refused.items()
+        if not direct.get(code) or _get_status(direct[code]) != _get_status(response)
     }
     if refused:
-        yield _encoded_refused(survey, way, plain, refused, is_witnessed=any(map(direct.get, refused)))
+        yield _report_rejected_encoding(
+            survey, target, plain, refused, is_witnessed=any(map(direct.get, refused))
+        )
     else:
-        yield Kept(host.name, f"{listed(list(_ENCODED))} pass the proxy at {way.endpoint}")
+        yield Kept(host.name, f"{listed(list(_ENCODED))} pass the proxy at {target.endpoint}")
 
 
-def _encoded_refused(
+def _report_rejected_encoding(
     survey: Survey,
-    way: _Way,
+    target: _Way,
     plain: Response,
     refused: Mapping[str, Response | NetworkFailure],
     *,
     is_witnessed: bool,
 ) -> Result:
-    seen = described(next(iter(refused.values())))
+    observed = described(next(iter(refused.values())))
     # Envoy Gateway redirects %2F to / by default, which few applications notice.
-    only_redirects = all(_status(answer) in REDIRECTS for answer in refused.values())
+    only_redirects = all(_get_status(response) in REDIRECTS for response in refused.values())
     # Some application servers reject %2F, %25 or %3B, but none rejects %23.
-    is_sure = (is_witnessed or _status(refused.get("%23")) == HTTPStatus.BAD_REQUEST) and not only_redirects
+    is_sure = (
+        is_witnessed or _get_status(refused.get("%23")) == HTTPStatus.BAD_REQUEST
+    ) and not only_redirects
     codes = listed(list(refused))
-    message = f"a path of {way.host.name} with {codes} gets {seen}, and one without gets HTTP {plain.status}"
-    witness = "its pod accepts the same path" if is_witnessed else "its pod could not be tested directly"
-    subject = _proxy(survey, way, "encodedCharacters")
-    cause = Finding.of(
-        ENCODED_PATH_REFUSED, subject, message, witness, level="problem" if is_sure else "warning"
+    message = (
+        f"a path of {target.host.name} with {codes} gets {observed}, and one without gets HTTP {plain.status}"
     )
-    return with_way(cause, way.failure(seen))
+    pod_evidence = "its pod accepts the same path" if is_witnessed else "its pod could not be tested directly"
+    subject = _find_proxy_object(survey, target, "encodedCharacters")
+    cause = Finding.of(
+        ENCODED_PATH_REFUSED, subject, message, pod_evidence, level="problem" if is_sure else "warning"
+    )
+    return with_way(cause, target.failure(observed))
 
 
-def _proxy(survey: Survey, way: _Way, setting: str) -> Ref:
+def _find_proxy_object(survey: Survey, target: _Way, setting: str) -> Ref:
     """Return the Middleware with a setting, or else the nearest object that stands for the proxy."""
     snapshot = survey.snapshot
-    for middleware in way.path.middlewares:
+    for middleware in target.path.middlewares:
         if setting in table(snapshot.get(middleware), "spec"):
             return middleware
-    gates = [way.path.route, *(listener.gateway for listener in way.path.listeners if listener.gateway)]
-    if not way.host.addresses:
+    entry_points = [
+        target.path.route,
+        *(listener.gateway for listener in target.path.listeners if listener.gateway),
+    ]
+    if not target.host.addresses:
         # An IngressRoute has no status, and a host that is served at the same address may have one.
-        beside = (host for host in survey.hosts.values() if way.endpoint.address in survey.visits[host.name])
-        gates += (gate for host in beside for gate in (*host.routes, *host.gateways))
-    services = (service for gate in gates for service in entrances(snapshot, gate))
+        same_address_hosts = (
+            host for host in survey.hosts.values() if target.endpoint.address in survey.visits[host.name]
+        )
+        entry_points += (
+            entry_point for host in same_address_hosts for entry_point in (*host.routes, *host.gateways)
+        )
+    services = (service for entry_point in entry_points for service in entrances(snapshot, entry_point))
     workloads = (workload for service in services for workload in Service(snapshot, service).workloads())
     gateways = (
-        gate for gate in gates if gate.kind in {"Gateway", "IngressClass"} and gate in snapshot.objects
+        entry_point
+        for entry_point in entry_points
+        if entry_point.kind in {"Gateway", "IngressClass"} and entry_point in snapshot.objects
     )
-    return next(workloads, None) or next(gateways, way.path.route)
+    return next(workloads, None) or next(gateways, target.path.route)
 
 
 def uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield whether the proxy passes a large request. A visitor that may not write only announces one."""
-    if isinstance(way := _way(survey, host), Undecided):
-        yield way
+    if isinstance(target := _select_target(survey, host), Undecided):
+        yield target
         return
 
     def announce(endpoint: Endpoint) -> Response | NetworkFailure:
-        return exchange.announce(endpoint, way.unused, UPLOAD_BYTES, _ANNOUNCE_SECONDS)
+        return exchange.announce(endpoint, target.unused, UPLOAD_BYTES, _ANNOUNCE_SECONDS)
 
     def send(endpoint: Endpoint) -> Response | NetworkFailure:
-        return exchange.ask(endpoint, way.unused, body=bytes(UPLOAD_BYTES), timeout=_UPLOAD_SECONDS)
+        return exchange.ask(endpoint, target.unused, body=bytes(UPLOAD_BYTES), timeout=_UPLOAD_SECONDS)
 
     upload = send if survey.visitor.may_write else announce
-    answer = upload(way.endpoint)
+    response = upload(target.endpoint)
     # An application may close the connection as soon as it sees the path, before the body is through.
     if (
         upload is send
-        and not isinstance(answer, TimedOut)
-        and not 0 < _status(answer) < HTTPStatus.BAD_GATEWAY
+        and not isinstance(response, TimedOut)
+        and not 0 < _get_status(response) < HTTPStatus.BAD_GATEWAY
     ):
         upload = announce
-        answer = upload(way.endpoint)
-    if _status(answer) != HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-        yield _upload_not_refused(way, answer, is_sent=upload is send)
+        response = upload(target.endpoint)
+    if _get_status(response) != HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+        yield _evaluate_upload(target, response, is_sent=upload is send)
         return
-    pod = survey.pod(way.endpoint, way.path)
+    pod = survey.pod(target.endpoint, target.path)
     direct = pod.attempt(lambda: upload(pod.endpoint)) if pod else None
-    if _status(direct) == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+    if _get_status(direct) == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
         yield Kept(host.name, "the application itself refuses a large request")
         return
-    limit = _limit(survey.snapshot, way.path)
+    limit = _find_body_size_limit(survey.snapshot, target.path)
     message = f"{host.name} answers HTTP 413 to a request of {UPLOAD_BYTES // 10**6} MB"
-    witness = f"{pod} does not refuse it" if pod else "its pod could not be tested directly"
+    pod_evidence = f"{pod} does not refuse it" if pod else "its pod could not be tested directly"
     # The default of ingress-nginx is 1 MB, which does no harm to an application that takes no uploads.
-    subject = limit or _proxy(survey, way, "buffering")
+    subject = limit or _find_proxy_object(survey, target, "buffering")
     yield with_way(
-        Finding.of(UPLOAD_REFUSED, subject, message, witness, level="problem" if limit else "warning"),
-        way.failure("HTTP 413"),
+        Finding.of(UPLOAD_REFUSED, subject, message, pod_evidence, level="problem" if limit else "warning"),
+        target.failure("HTTP 413"),
     )
 
 
-def _upload_not_refused(way: _Way, answer: Response | NetworkFailure, *, is_sent: bool) -> Result:
-    if way.path.guards:
-        return Undecided(way.host.name, _BEHIND_A_LOGIN)
+def _evaluate_upload(target: _Way, response: Response | NetworkFailure, *, is_sent: bool) -> Result:
+    if target.path.guards:
+        return Undecided(target.host.name, _BEHIND_A_LOGIN)
     # A server that does not know "100 Continue" waits for the body.
-    is_waiting = not is_sent and isinstance(answer, TimedOut)
-    if is_waiting or 0 < _status(answer) < HTTPStatus.BAD_GATEWAY:
+    is_waiting = not is_sent and isinstance(response, TimedOut)
+    if is_waiting or 0 < _get_status(response) < HTTPStatus.BAD_GATEWAY:
         return Kept(
-            way.host.name, f"{UPLOAD_BYTES:,} bytes {'sent' if is_sent else 'announced'}: {described(answer)}"
+            target.host.name,
+            f"{UPLOAD_BYTES:,} bytes {'sent' if is_sent else 'announced'}: {described(response)}",
         )
-    return Undecided(
-        way.host.name, "the upload timed out or was interrupted", blocked=True
-    )
+    return Undecided(target.host.name, "the upload timed out or was interrupted", blocked=True)
 
 
-def _limit(snapshot: Snapshot, path: Path) -> Ref | None:
+def _find_body_size_limit(snapshot: Snapshot, path: Path) -> Ref | None:
     """Return the object that limits the requests of a path to less than the upload."""
     for middleware in path.middlewares:
-        most = table(snapshot.get(middleware), "spec", "buffering").get("maxRequestBodyBytes")
-        if isinstance(most, int) and 0 < most < UPLOAD_BYTES:
+        max_bytes = table(snapshot.get(middleware), "spec", "buffering").get("maxRequestBodyBytes")
+        if isinstance(max_bytes, int) and 0 < max_bytes < UPLOAD_BYTES:
             return middleware
     for key, value in table(snapshot.get(path.route), "metadata", "annotations").items():
         size = str(value).lower()
         if key.endswith("body-size") and size.rstrip("km").isdigit():
-            most = int(size.rstrip("km")) * {"k": 2**10, "m": 2**20}.get(size[-1], 1)
-            return path.route if 0 < most < UPLOAD_BYTES else None
+            max_bytes = int(size.rstrip("km")) * {"k": 2**10, "m": 2**20}.get(size[-1], 1)
+            return path.route if 0 < max_bytes < UPLOAD_BYTES else None
     return None
 
 
@@ -245,47 +259,49 @@ def websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     unguarded = [(path, rule) for path, rule in by_path.items() if rule and not rule.guards]
     if by_path and not unguarded:
         yield Undecided(host.name, _BEHIND_A_LOGIN)
-    ways = {path: _Way(host, endpoints[0], rule) for path, rule in unguarded[:_MOST_SOCKET_PATHS]}
-    pods = {path: survey.pod(way.endpoint, way.path) for path, way in ways.items()}
+    targets = {path: _Way(host, endpoints[0], rule) for path, rule in unguarded[:_MAX_SOCKET_PATHS]}
+    pods = {path: survey.pod(target.endpoint, target.path) for path, target in targets.items()}
     # A forwarded port is closed a second after the pod has answered.
     results = at_once(
-        lambda path: _websocket_at(survey, ways[path], path), ways, most=len(_USUAL_SOCKETS) + 1
+        lambda path: _test_websocket(survey, targets[path], path), targets, most=len(_USUAL_SOCKETS) + 1
     )
     if result := next(filter(None, results.values()), None):
         yield result
-    elif ways and not any(pods.values()):
+    elif targets and not any(pods.values()):
         yield Undecided(host.name, NOT_ASKED)
 
 
-def _websocket_at(survey: Survey, way: _Way, path: str) -> Result | None:
+def _test_websocket(survey: Survey, target: _Way, path: str) -> Result | None:
     """Test a WebSocket at one path. Without a pod to compare, only success at the route's own path counts."""
     upgrade = {
         "Connection": "Upgrade",
         "Upgrade": "websocket",
         "Sec-WebSocket-Version": "13",
         "Sec-WebSocket-Key": base64.b64encode(secrets.token_bytes(16)).decode(),
-        "Origin": way.endpoint.url(""),
+        "Origin": target.endpoint.url(""),
     }
-    pod = None if way.path.rewrites else survey.pod(way.endpoint, way.path)
+    pod = None if target.path.rewrites else survey.pod(target.endpoint, target.path)
     if (
-        (_status(pod.ask(path, upgrade)) != HTTPStatus.SWITCHING_PROTOCOLS)
+        (_get_status(pod.ask(path, upgrade)) != HTTPStatus.SWITCHING_PROTOCOLS)
         if pod
-        else path != way.path.sample
+        else path != target.path.sample
     ):
         return None
-    answer = exchange.ask(way.endpoint, path, upgrade)
-    if _status(answer) == HTTPStatus.SWITCHING_PROTOCOLS:
-        return Kept(way.host.name, f"{way.endpoint.url(path)} opens a WebSocket")
+    response = exchange.ask(target.endpoint, path, upgrade)
+    if _get_status(response) == HTTPStatus.SWITCHING_PROTOCOLS:
+        return Kept(target.host.name, f"{target.endpoint.url(path)} opens a WebSocket")
     if pod is None:
         return None
-    front = survey.page(way.endpoint, way.path.sample)
-    if not (isinstance(front, Page) and _is_served(survey, way.endpoint, way.path)):
-        return Undecided(way.host.name, NO_ANSWER)
+    front = survey.page(target.endpoint, target.path.sample)
+    if not (isinstance(front, Page) and _is_served(survey, target.endpoint, target.path)):
+        return Undecided(target.host.name, NO_ANSWER)
     if (
         front.barrier.description
-        and _status(pod.front) != front.response.status
-        and _status(answer) != HTTPStatus.BAD_REQUEST
+        and _get_status(pod.front) != front.response.status
+        and _get_status(response) != HTTPStatus.BAD_REQUEST
     ):
-        return Undecided(way.host.name, _BEHIND_A_LOGIN)
-    message = f"a WebSocket at {way.endpoint.url(path)} gets {described(answer)}, but {pod} accepts it"
-    return with_way(Finding.of(WEBSOCKET_REFUSED, way.path.route, message), way.failure(described(answer)))
+        return Undecided(target.host.name, _BEHIND_A_LOGIN)
+    message = f"a WebSocket at {target.endpoint.url(path)} gets {described(response)}, but {pod} accepts it"
+    return with_way(
+        Finding.of(WEBSOCKET_REFUSED, target.path.route, message), target.failure(described(response))
+    )

@@ -40,10 +40,10 @@ class Pod:
     def attempt(request: Callable[[], Response | NetworkFailure]) -> Response | None:
         """Return the response to a request to a pod; None if there is none."""
         try:
-            answer = request()
+            response = request()
         except CannotObserve:
             return None
-        return answer if isinstance(answer, Response) else None
+        return response if isinstance(response, Response) else None
 
     def __str__(self) -> str:
         return f"{self.ref} at port {self.endpoint.port}"
@@ -63,12 +63,12 @@ def behind(snapshot: Snapshot, visitor: Visitor, front: Endpoint, path: Path) ->
     headers = {"Host": front.authority, "X-Forwarded-Host": front.authority, "X-Forwarded-Proto": scheme}
     endpoint = Endpoint(visitor.in_pod(pod), front.name, "127.0.0.1", port, tls=False)
     try:
-        answer = exchange.ask(endpoint, path.sample, headers)
+        response = exchange.ask(endpoint, path.sample, headers)
         # A TLS server closes a plain HTTP connection, or returns 400.
-        if not isinstance(answer, Response) or answer.status == HTTPStatus.BAD_REQUEST:
+        if not isinstance(response, Response) or response.status == HTTPStatus.BAD_REQUEST:
             secure = replace(endpoint, tls=True)
-            if isinstance(by_tls := exchange.ask(secure, path.sample, headers), Response):
-                endpoint, answer = secure, by_tls
+            if isinstance(tls_response := exchange.ask(secure, path.sample, headers), Response):
+                endpoint, response = secure, tls_response
     except CannotObserve:
         return None
-    return Pod(pod, service, endpoint, headers, answer)
+    return Pod(pod, service, endpoint, headers, response)

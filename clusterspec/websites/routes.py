@@ -46,7 +46,9 @@ def _route(route: Ref, paths: list[tuple[str, Path]]) -> Route:
         },
         addresses=tuple(sorted({address for _, listener in listeners for address in listener.addresses})),
         rootless=tuple(
-            host for host in hosts if not any(path.matches("/") for own, path in paths if own == host)
+            host
+            for host in hosts
+            if not any(path.matches("/") for path_host, path in paths if path_host == host)
         ),
         paths=tuple(dict.fromkeys(f"{host}{path.sample or path.value}" for host, path in paths)),
         filtered=any(guard.demands == "address" for _, path in paths for guard in path.guards),

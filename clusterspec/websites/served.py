@@ -59,8 +59,8 @@ class Served:
 
     def observation(self) -> Observation:
         """Return this entry as an observation for the run's record."""
-        said = f"{self.seen}; lost since {self.lost}" if self.lost else self.seen
-        return Observation(self.host, f"{self.part} at {self.path}: {said}", fact=asdict(self))
+        description = f"{self.seen}; lost since {self.lost}" if self.lost else self.seen
+        return Observation(self.host, f"{self.part} at {self.path}: {description}", fact=asdict(self))
 
 
 def recalled(scenario: Scenario | None) -> Iterator[Served]:
@@ -92,5 +92,5 @@ def of_status(status: int) -> State:
 
 def title_of(answer: Answer) -> str:
     """Return a digest of the page title, because page content may be private."""
-    found = _TITLE.search(answer.response.body) if isinstance(answer, Page) and answer.served else None
-    return hashlib.sha256(found[1]).hexdigest()[:8] if found else ""
+    title_match = _TITLE.search(answer.response.body) if isinstance(answer, Page) and answer.served else None
+    return hashlib.sha256(title_match[1]).hexdigest()[:8] if title_match else ""

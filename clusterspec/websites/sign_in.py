@@ -47,7 +47,7 @@ LOGIN_UNAVAILABLE = Rule(
     harmless="The callback answers 500 to a request without a code.",
 )
 
-_AT_ONCE = 8
+_MAX_CONCURRENT_LOGINS = 8
 """The number of concurrent logins. It is low because most websites share one provider."""
 
 
@@ -63,16 +63,20 @@ class Way:
 
 def ways(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[str]) -> list[Way]:
     """Follow the logins of the responding hosts. `starts` lists additional login paths by host."""
-    begun = [
+    start_points = [
         (host, endpoint.url(path), route)
         for host in survey.hosts.values()
         if host.name not in down
         for endpoint in survey.answering(host)[:1]
         if endpoint.tls
-        for path, route in _paths(host, starts.get(host.name, ())).items()
+        for path, route in _list_start_paths(host, starts.get(host.name, ())).items()
     ]
-    found = at_once(lambda start: _way(survey, *begun[start], down), range(len(begun)), most=_AT_ONCE)
-    return list(found.values())
+    flows = at_once(
+        lambda start: _follow_login(survey, *start_points[start], down),
+        range(len(start_points)),
+        most=_MAX_CONCURRENT_LOGINS,
+    )
+    return list(flows.values())
 
 
 def stranger_at(survey: Survey, host: PublishedHost) -> Stranger:
@@ -99,52 +103,52 @@ def is_internal(entrance: Entrance) -> bool:
     return is_of_a_cluster(entrance.provider) or not entrance.login.startswith("https://")
 
 
-def _paths(host: PublishedHost, starts: Sequence[str]) -> dict[str, Ref]:
+def _list_start_paths(host: PublishedHost, starts: Sequence[str]) -> dict[str, Ref]:
     rules = ((start, host.path_for(bare(start))) for start in starts)
     return entrances.paths(host) | {start: rule.route if rule else host.routes[0] for start, rule in rules}
 
 
-def _way(survey: Survey, host: PublishedHost, url: str, route: Ref, down: Collection[str]) -> Way:
-    stranger = stranger_at(survey, host)
-    entrance = stranger.entrance(url)
+def _follow_login(survey: Survey, host: PublishedHost, url: str, route: Ref, down: Collection[str]) -> Way:
+    anonymous_client = stranger_at(survey, host)
+    entrance = anonymous_client.entrance(url)
     if isinstance(entrance.answer, TlsFailed) and not entrance.login:
-        why = "the login was not followed because a certificate is not trusted"
-        return Way(entrance, route, (Undecided(host.name, why),))
+        reason = "the login was not followed because a certificate is not trusted"
+        return Way(entrance, route, (Undecided(host.name, reason),))
     if not entrance.login:
-        return Way(entrance, route, (*_without_provider(entrance, route),))
-    results = [*_at_provider(survey, stranger, entrance, route, down)]
+        return Way(entrance, route, (*_check_missing_provider(entrance, route),))
+    results = [*_check_provider(survey, anonymous_client, entrance, route, down)]
     callback = None
     if not any(isinstance(result, Finding) for result in results):
-        callback = _callback(stranger, entrance, down)
-        results += _of_callback(survey, entrance, route, callback)
+        callback = _request_callback(anonymous_client, entrance, down)
+        results += _check_callback(survey, entrance, route, callback)
     if not any(isinstance(result, Finding) for result in results):
         results.append(Kept(host.name, f"its login leads to {entrance.provider}"))
     return Way(entrance, route, tuple(results), callback)
 
 
-def _without_provider(entrance: Entrance, route: Ref) -> Iterator[Result]:
+def _check_missing_provider(entrance: Entrance, route: Ref) -> Iterator[Result]:
     if entrance.dead_end is not None:
         yield Finding.of(LOGIN_UNAVAILABLE, route, str(entrance), affects=(entrance.host,))
     elif entrance.needs_browser:
         yield Undecided(entrance.host, "any login is started by JavaScript, which this check does not run")
 
 
-def _at_provider(
-    survey: Survey, stranger: Stranger, entrance: Entrance, route: Ref, down: Collection[str]
+def _check_provider(
+    survey: Survey, anonymous_client: Stranger, entrance: Entrance, route: Ref, down: Collection[str]
 ) -> Iterator[Result]:
     host, provider = entrance.host, survey.hosts.get(entrance.provider)
     if entrance.request and is_internal(entrance):
         message = f"{entrance}, which is not a public HTTPS address"
         yield Finding.of(LOGIN_ADDRESS_INTERNAL, route, message, affects=(host,))
         return
-    if not stranger.may_ask(entrance.provider):
+    if not anonymous_client.may_ask(entrance.provider):
         yield Undecided(host, "the identity provider belongs to a third party and is not contacted")
         return
     if provider and (provider.name in down or not survey.answering(provider)):
         yield Undecided(host, "the identity provider does not respond")
         return
     try:
-        reply = authorization.reply(stranger, entrance.login)
+        reply = authorization.reply(anonymous_client, entrance.login)
     except CannotObserve:
         yield Undecided(host, "a proxy or firewall in front of the identity provider rejects this client")
         return
@@ -152,18 +156,20 @@ def _at_provider(
         yield Undecided(host, "the login was not followed because a certificate is not trusted")
     elif reply.is_outage:
         message = f"the login of {host} at {entrance.provider} ends with {reply}"
-        yield _between(entrance, Finding.of(LOGIN_UNAVAILABLE, client_of(entrance), message, affects=(host,)))
+        yield _attach_login_path(
+            entrance, Finding.of(LOGIN_UNAVAILABLE, client_of(entrance), message, affects=(host,))
+        )
     elif reply.refuses:
-        yield _between(entrance, rejection(entrance, reply))
+        yield _attach_login_path(entrance, rejection(entrance, reply))
 
 
-def _between(entrance: Entrance, finding: Finding) -> Finding:
+def _attach_login_path(entrance: Entrance, finding: Finding) -> Finding:
     """Add both the website and the provider to a finding's path, because either may have changed."""
     sides = (Link(Ref("Host", "", name), OK) for name in dict.fromkeys((entrance.host, entrance.provider)))
     return replace(finding, path=(*sides, Link(finding.object, BROKEN, finding.reason)))
 
 
-def _address_of_callback(entrance: Entrance) -> str:
+def _get_callback_url(entrance: Entrance) -> str:
     address = bare(entrance.request.redirect_uri) if entrance.request else ""
     try:
         return address if urlsplit(address).scheme in {"http", "https"} and host_of(address) else ""
@@ -171,35 +177,37 @@ def _address_of_callback(entrance: Entrance) -> str:
         return ""
 
 
-def _callback(stranger: Stranger, entrance: Entrance, down: Collection[str]) -> Page | NetworkFailure | None:
+def _request_callback(
+    anonymous_client: Stranger, entrance: Entrance, down: Collection[str]
+) -> Page | NetworkFailure | None:
     """Request the login callback without a code. Only proxy errors count: the application may return 500."""
-    address = _address_of_callback(entrance)
-    if not address or host_of(address) in down or not stranger.may_ask(host_of(address)):
+    address = _get_callback_url(entrance)
+    if not address or host_of(address) in down or not anonymous_client.may_ask(host_of(address)):
         return None
-    answer = stranger.page(address)
-    return stranger.page(address) if _is_cut_off(answer) else answer
+    response = anonymous_client.page(address)
+    return anonymous_client.page(address) if _is_unreachable(response) else response
 
 
-def _is_cut_off(answer: Page | NetworkFailure) -> bool:
-    return isinstance(answer, NetworkFailure) or answer.status >= HTTPStatus.BAD_GATEWAY
+def _is_unreachable(response: Page | NetworkFailure) -> bool:
+    return isinstance(response, NetworkFailure) or response.status >= HTTPStatus.BAD_GATEWAY
 
 
-def _of_callback(
-    survey: Survey, entrance: Entrance, route: Ref, answer: Page | NetworkFailure | None
+def _check_callback(
+    survey: Survey, entrance: Entrance, route: Ref, response: Page | NetworkFailure | None
 ) -> Iterator[Result]:
-    if not (address := _address_of_callback(entrance)):
+    if not (address := _get_callback_url(entrance)):
         return
     host = survey.hosts.get(host_of(address))
     returns = f"the login of {entrance.host} returns to {address}"
-    if answer is None and is_of_a_cluster(host_of(address)):
+    if response is None and is_of_a_cluster(host_of(address)):
         yield Finding.of(
             CALLBACK_NOT_SERVED, route, f"{returns}, which is not a public address", affects=(entrance.host,)
         )
-    elif answer is None or (host and not survey.answering(host)):
+    elif response is None or (host and not survey.answering(host)):
         yield Undecided(entrance.host, "the login callback is on a host that was not reached")
-    elif _is_cut_off(answer):
-        yield Finding.of(CALLBACK_NOT_SERVED, route, f"{returns}: {answer}", affects=(entrance.host,))
-    elif isinstance(answer, Page) and answer.status == HTTPStatus.NOT_FOUND:
+    elif _is_unreachable(response):
+        yield Finding.of(CALLBACK_NOT_SERVED, route, f"{returns}: {response}", affects=(entrance.host,))
+    elif isinstance(response, Page) and response.status == HTTPStatus.NOT_FOUND:
         if host and host.path_for(urlsplit(address).path or "/"):
             yield Undecided(entrance.host, "the login callback returns 404 without an authorization code")
         else:

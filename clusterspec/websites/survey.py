@@ -33,17 +33,19 @@ class Survey:
         """Select the hosts to check. `only` limits them by name; unpublished names are ignored."""
         self.snapshot, self.visitor = snapshot, visitor
         self._published = published_hosts(snapshot)
-        wanted = self._published.keys() if only is None else {*only}
-        chosen = [host for name, host in self._published.items() if name in wanted]
-        self.hosts = {host.name: host for host in chosen if not host.is_wildcard}
-        self.wildcards = [host.name for host in chosen if host.is_wildcard and host.services]
+        selected_names = self._published.keys() if only is None else {*only}
+        selected_hosts = [host for name, host in self._published.items() if name in selected_names]
+        self.hosts = {host.name: host for host in selected_hosts if not host.is_wildcard}
+        self.wildcards = [host.name for host in selected_hosts if host.is_wildcard and host.services]
         self._pages: dict[tuple[Endpoint, str], Answer] = {}
         self._pods: dict[tuple[str, Path], Pod | None] = {}
 
     def of_each(self, judge: Callable[[Survey, PublishedHost], Iterable[Result]]) -> list[Result]:
         """Run a check on all hosts concurrently and return the results."""
-        found = at_once(lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_HOSTS_AT_ONCE)
-        return [result for results in found.values() for result in results]
+        results_by_host = at_once(
+            lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_HOSTS_AT_ONCE
+        )
+        return [result for results in results_by_host.values() for result in results]
 
     @cached_property
     def names(self) -> Mapping[str, Name]:
@@ -65,17 +67,17 @@ class Survey:
     @cached_property
     def is_at_home(self) -> bool:
         """Whether the workstation is in the cluster's network, so that private addresses should be reachable."""
-        every = (visit for by_address in self.visits.values() for visit in by_address.values())
+        all_visits = (visit for by_address in self.visits.values() for visit in by_address.values())
         return self.visitor.at_home or any(
-            is_private(visit.endpoint.address) and not visit.no_connection for visit in every
+            is_private(visit.endpoint.address) and not visit.no_connection for visit in all_visits
         )
 
     def address_of(self, name: str) -> str:
         """Return a routable address of a surveyed host; "" for any other hostname."""
-        found = self.names.get(name)
+        resolution = self.names.get(name)
         usable = (
-            (address for address in found.addresses if visits.has_route(found.vantage, address))
-            if found
+            (address for address in resolution.addresses if visits.has_route(resolution.vantage, address))
+            if resolution
             else ()
         )
         return next(iter(usable), "")
@@ -94,8 +96,10 @@ class Survey:
             return first.answer
         if (endpoint, path) not in self._pages:
             answer = browser.browse(endpoint, path, self.address_of)
-            again = browser.browse(endpoint, path, self.address_of) if browser.fails(answer) else answer
-            self._pages[endpoint, path] = again
+            final_response = (
+                browser.browse(endpoint, path, self.address_of) if browser.fails(answer) else answer
+            )
+            self._pages[endpoint, path] = final_response
         return self._pages[endpoint, path]
 
     def pod(self, endpoint: Endpoint, path: Path) -> Pod | None:

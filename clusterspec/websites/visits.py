@@ -84,14 +84,14 @@ def _admits_only_private(guard: Guard) -> bool:
 def resolve(host: PublishedHost, visitor: Visitor) -> Name:
     """Resolve a host from the internet, or from the workstation if the host is not public."""
     if visitor.internet and not is_for_the_inside(host):
-        name = _resolved(visitor.internet, host.name)
+        name = _resolve_at(visitor.internet, host.name)
         is_public = bool(host.listeners) and all(listener.public for listener in host.listeners)
         if is_public or not all(map(is_private, name.addresses)):
             return name
-    return _resolved(visitor.workstation, host.name)
+    return _resolve_at(visitor.workstation, host.name)
 
 
-def _resolved(vantage: Vantage, name: str) -> Name:
+def _resolve_at(vantage: Vantage, name: str) -> Name:
     if not isinstance(vantage, LocalVantage):
         addresses = lookup.addresses(vantage, name) or lookup.addresses(vantage, name)
         return Name(vantage, addresses, denied=not addresses)
@@ -141,32 +141,32 @@ def visit_all(
 
 def visit(host: PublishedHost, at: Endpoint, visitor: Visitor, address_of: AddressOf) -> Visit:
     """Visit a host at an endpoint's address, using the first port that accepts a connection."""
-    endpoints = [replace(at, port=port, tls=secure) for port, secure in _ports(host)]
+    endpoints = [replace(at, port=port, tls=secure) for port, secure in _list_candidate_ports(host)]
     refusals: list[NetworkFailure] = []
     untrusted: Visit | None = None
     for endpoint in endpoints:
         if not isinstance(
-            reached := tcp.connect(at.vantage, at.address, endpoint.port, CONNECT_SECONDS), Connected
+            connection := tcp.connect(at.vantage, at.address, endpoint.port, CONNECT_SECONDS), Connected
         ):
-            refusals.append(reached)
+            refusals.append(connection)
             continue
-        found = _visit_at(host, endpoint, visitor, address_of)
-        is_trusted = isinstance(found.handshake, Handshake) and found.handshake.verified
+        attempt = _visit_at(host, endpoint, visitor, address_of)
+        is_trusted = isinstance(attempt.handshake, Handshake) and attempt.handshake.verified
         if host.tls or is_trusted:
-            return found
+            return attempt
         if endpoint.tls:
             # A proxy shows its default certificate for a host that is meant to be plain HTTP.
-            untrusted = found
+            untrusted = attempt
         else:
-            return untrusted if untrusted and _is_served(untrusted) and not _is_served(found) else found
+            return untrusted if untrusted and _is_served(untrusted) and not _is_served(attempt) else attempt
     return untrusted or Visit(endpoints[0], refusals[0])
 
 
-def _is_served(found: Visit) -> bool:
-    return isinstance(found.answer, Page) and found.answer.response.status != HTTPStatus.NOT_FOUND
+def _is_served(attempt: Visit) -> bool:
+    return isinstance(attempt.answer, Page) and attempt.answer.response.status != HTTPStatus.NOT_FOUND
 
 
-def _ports(host: PublishedHost) -> list[tuple[int, bool]]:
+def _list_candidate_ports(host: PublishedHost) -> list[tuple[int, bool]]:
     """Return the (port, uses TLS) pairs to try.
 
     A proxy in front of the cluster uses the standard ports, and may add TLS to a host that declares none.
