@@ -177,16 +177,20 @@ class Ports:
             yield self._build_missing_port_finding(port, workload, pod, certain=has_port is False)
 
     def _describe_mismatch(self, port: JsonObject, workload: Ref, pod: JsonObject) -> str:
+        names = {
+            (declared.get("containerPort"), declared.get("protocol", "TCP")): declared.get("name")
+            for container in containers(pod)
+            for declared in parts(container, "ports")
+        }
         ports = sorted(
-            {
-                f"{number}{'' if protocol == 'TCP' else f'/{protocol}'}"
-                for number, protocol in _get_declared_ports(pod) | _get_probed_ports(pod)
-            }
+            f"{number}{'' if protocol == 'TCP' else f'/{protocol}'}"
+            + (f" ({names[number, protocol]})" if names.get((number, protocol)) else "")
+            for number, protocol in {*names, *_get_probed_ports(pod)}
         )
         return (
             f"its port {port['port']} leads to targetPort {_get_target_port(port)[0]}, but it selects "
             f"the pods of {workload}, "
-            + (f"whose ports are {listed(ports)}" if ports else "which declare no port")
+            + (f"which only expose {listed(ports)}" if ports else "which declare no port")
         )
 
     def _needed_by(self, port: JsonObject) -> tuple[Ref, ...]:
