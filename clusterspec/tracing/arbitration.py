@@ -4,7 +4,7 @@
 2. A finding of an object stays. A known issue of the same object gives it its name and its remediation.
 3. A broken hop stays only if no known issue explains it.
 4. A known issue that is only a suspect is named if there is nothing else.
-5. The cause that the step itself declares follows the suspects, unless something is confirmed or the failure is a consequence.
+5. The step's own cause follows the suspects, unless something is confirmed or the failure is a consequence.
 
 An overloaded lab host excludes all of these: its timeouts look like many known issues.
 """
