@@ -202,5 +202,5 @@ class Probe:
         )
 
     def has_failed_since(self, time: object) -> bool:
-        """Whether its latest failure came after a time."""
+        """Whether the probe's latest failure came after `time`."""
         return bool(self.failures) and seconds_between(time, last_seen(self.failures[0])) > 0

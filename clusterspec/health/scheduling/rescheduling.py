@@ -156,7 +156,7 @@ def _apply_admission(
 
 
 def _surges_first(template: Template) -> bool:
-    """Whether it is a Deployment whose maxUnavailable, rounded down, is 0."""
+    """Whether the workload is a Deployment whose maxUnavailable rounds down to 0."""
     update = part(template.item, "spec", "strategy", "rollingUpdate")
     if not update or str(update.get("maxSurge")).rstrip("%") == "0":
         return False
