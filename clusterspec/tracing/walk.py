@@ -84,12 +84,16 @@ def other_problems(
     snapshot: Snapshot, causes: Sequence[Finding], accepted: Iterable[Acceptance] = ()
 ) -> tuple[Finding, ...]:
     """Return the problems off the paths of these causes that are not accepted, without their evidence."""
-    named = {cause.object for cause in causes} | {link.subject for cause in causes for link in cause.path}
+    reported_objects = {cause.object for cause in causes} | {
+        link.subject for cause in causes for link in cause.path
+    }
     problems = [
         root.finding for root in snapshot.derived(health.roots) if root.finding and _is_a_problem(root)
     ]
     unaccepted = health.accept(problems, accepted, snapshot.taken.date()).open
-    others = [finding for finding in unaccepted if finding.object not in named][:_MAX_OTHER_PROBLEMS]
+    others = [finding for finding in unaccepted if finding.object not in reported_objects][
+        :_MAX_OTHER_PROBLEMS
+    ]
     return tuple(Finding(other.object, other.reason, other.message, rule=other.rule) for other in others)
 
 
@@ -133,9 +137,11 @@ def _will_persist(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> 
 
 def _trace_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) -> list[Finding]:
     outages = [objects.traced(snapshot, cause) for cause in objects.behind_needed_objects(snapshot, needed)]
-    named = [objects.traced(snapshot, cause) for cause in objects.behind_named_objects(failure, snapshot)]
+    step_causes = [
+        objects.traced(snapshot, cause) for cause in objects.behind_named_objects(failure, snapshot)
+    ]
     # An unreconciled object is not a separate cause while its controller is down.
-    return [*outages, *(cause for cause in named if not (outages and cause.rule is NOT_RECONCILED))]
+    return [*outages, *(cause for cause in step_causes if not (outages and cause.rule is NOT_RECONCILED))]
 
 
 def _refused_logins(failure: Failure) -> Iterator[Finding]:

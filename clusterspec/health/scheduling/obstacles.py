@@ -264,27 +264,27 @@ class _Nodes:
     def ruled_out(self) -> tuple[Obstacle, list[str]]:
         """Return the obstacle that excludes the closest candidates when no node fits."""
         if not self.selected:
-            return _SELECTOR, [*_describe_constraints(self._spec), self._unmatched()]
+            return _SELECTOR, [*_describe_constraints(self._spec), self._describe_unmatched_labels()]
         if not self.eligible:
             return VOLUME, ["its volumes are on none of the nodes that it selects"]
         if taints := self.only_taints():
             return _TAINT, taints
         if small := [ref for ref in self.eligible if ref in self.usable]:
-            return ROOM, [self.too_small(small), *self._untolerated(small)]
+            return ROOM, [self.too_small(small), *self._describe_untolerated_taints(small)]
         return self._all_closed()
 
     def only_taints(self) -> list[str]:
         """Return the taints of the schedulable workers that nothing else rules out."""
         nodes = (ref for ref in self.eligible if ref in self.usable)
         return [
-            *self._untolerated(
+            *self._describe_untolerated_taints(
                 [ref for ref in nodes if node_fit.has_room(self._snapshot.get(ref), self._spec)]
             )
         ]
 
     def _all_closed(self) -> tuple[Obstacle, list[str]]:
         workers = [ref for ref in self.eligible if ref not in self.reserved]
-        facts = [*self._untolerated(workers), *self.states(workers)]
+        facts = [*self._describe_untolerated_taints(workers), *self.states(workers)]
         if not workers:
             facts.append(f"the control plane ({_format_names(self.eligible)}) does not accept it")
         if set(self.selected).intersection(self.usable):
@@ -297,13 +297,13 @@ class _Nodes:
             ]
         return _UNKNOWN if workers else _NO_WORKER, facts
 
-    def _unmatched(self) -> str:
+    def _describe_unmatched_labels(self) -> str:
         present = {pair for node in self._snapshot.of("Node").values() for pair in labels(node).items()}
         selector_labels = part(self._spec, "nodeSelector").items()
         absent = [f"{key}={value}" for key, value in selector_labels if (key, value) not in present]
         return f"no node has the label {listed(absent)}" if absent else "no node matches that"
 
-    def _untolerated(self, nodes: Sequence[Ref]) -> Iterator[str]:
+    def _describe_untolerated_taints(self, nodes: Sequence[Ref]) -> Iterator[str]:
         nodes_by_taint = defaultdict[str, list[Ref]](list)
         for ref in nodes:
             for taint in self._taints[ref]:
