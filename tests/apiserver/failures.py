@@ -87,7 +87,7 @@ def absent_image(site):
 @failure(
     "Deployment web",
     "CrashLoopBackOff",
-    "init container init keeps ending (exit code 127, 5 restarts): sh: wge: not found",
+    "init container init keeps exiting (exit code 127, 5 restarts): sh: wge: not found",
 )
 def misspelt_init(site):
     site.web(as_init(ended(127)), initContainers=INIT)
@@ -381,7 +381,7 @@ def route_to_nowhere(site):
     )
 
 
-@failure("Ingress web", "ServicePortNotFound", "which has only 8080")
+@failure("Ingress web", "ServicePortNotFound", "only exposes 8080")
 def wrong_port(site):
     site.workload("web", READY)
     site.service()["spec"]["ports"][0]["port"] = 8080
@@ -582,7 +582,7 @@ def _budgets(site, *apps):
         site.add("PodDisruptionBudget", f"budget-{number}", spec=spec)
 
 
-@failure("PodDisruptionBudget budget-1", "BudgetsOverlap", "two budgets", "PodDisruptionBudget budget-1")
+@failure("PodDisruptionBudget budget-1", "BudgetsOverlap", "two PodDisruptionBudgets", "PodDisruptionBudget budget-1")
 def two_budgets(site):
     _budgets(site, "web", "web")
 

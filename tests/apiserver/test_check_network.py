@@ -84,7 +84,7 @@ def test_website_is_green_until_it_answers_with_an_error(site, check):
     _, authority, answers = site
     status, said = check(f"--ca-file={authority.file}")
     assert status == 0, said
-    assert "the operator's workstation stands in for the internet" in said
+    assert "the requests were sent from the operator's workstation" in said
     status, said = check()
     assert status == 1
     assert f"Host {WIKI}  ServedCertificateInvalid" in said

@@ -31,7 +31,7 @@ CAUSES = {
     "red-exit-0-within-reach-of-a-liveness-probe": (
         "Pod monitoring/operator: CrashLoopBackOff",
         "after 50 s; suspect: its liveness probe (port 8080/healthz",
-        "whether that probe fails",
+        "for failures of that probe",
     ),
 }
 

@@ -159,7 +159,7 @@ def test_a_custom_resource_is_named_with_its_own_message(api, space):
     assert [str(one) for one in found.unready if f" {space.name}/" in str(one)] == [
         f"Terraform {space.name}/again: TerraformAppliedFail: 503 Service Unavailable",
         f"Terraform {space.name}/refused: TFExecPlanFailed: 403",
-        f"Terraform {space.name}/unseen: NotReconciled: it has no condition Ready",
+        f"Terraform {space.name}/unseen: NotReconciled: it has no Ready condition",
         f"Zone {space.name}/twice: ZoneDuplicated: it exists",
     ]
 

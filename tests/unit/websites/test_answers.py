@@ -88,7 +88,7 @@ def test_one_dead_address_is_a_problem_unless_there_is_no_route_to_it(world):
     world.workstation.has_ipv6 = False
     outcome = world.outcome(ANSWER, *SITE)
     assert said(outcome) == []
-    assert [gap.why for gap in outcome.gaps] == ["the workstation has no route to their IPv6 address"]
+    assert [gap.why for gap in outcome.gaps] == ["the workstation has no route to the host's IPv6 address"]
 
 
 def test_address_of_another_server_is_named(world):
@@ -103,7 +103,7 @@ def test_record_that_leads_past_the_load_balancer_gets_its_address(world):
     world.proxy(wiki)
     world.workstation.names[WIKI] = ["192.0.2.7"]
     (cause,) = world.outcome(ANSWER, *SITE).findings
-    assert cause.remediation.startswith(f"Point the record of {WIKI} to {PUBLIC}")
+    assert cause.remediation.startswith(f"Point the DNS record of {WIKI} to {PUBLIC}")
 
 
 LOOP = always(302, Location="/")
@@ -192,7 +192,7 @@ def test_a_pod_that_answers_clears_the_absent_service_that_a_setting_names(world
     objects = backend()
     objects[1]["spec"]["template"]["spec"]["containers"][0]["args"] = ["--peer=http://web"]
     (found,) = world.outcome(ANSWER, gateway(), route(), *objects).findings
-    assert (found.object, "listens on every address" in found.remediation) == (cause, bool(pod))
+    assert (found.object, "listens on all addresses" in found.remediation) == (cause, bool(pod))
 
 
 def test_login_server_without_pods_is_named(world):
@@ -213,7 +213,7 @@ def test_login_server_without_pods_is_named(world):
     [
         (listener(), {"sectionName": "secure"}, "has no listener secure, only https"),
         (listener(hostname="*.example.com"), {}, f"is for *.example.com, not for {WIKI}"),
-        (listener(allowedRoutes={}), {}, "takes only routes of the namespace network"),
+        (listener(allowedRoutes={}), {}, "only accepts routes from namespace network"),
     ],
 )
 def test_route_that_no_listener_accepts_is_named(world, edge, reference, why):
@@ -250,7 +250,7 @@ def test_public_host_is_asked_from_the_internet_and_a_private_one_from_the_works
     assert said(world.outcome(ANSWER, *SITE, internet=internet)) == ["Address 192.0.2.7: NoConnection"]
     survey = checks.Survey(snapshot(*SITE), world.visitor(internet=Place("the internet")))
     assert checks.outcome(survey, ANSWER).kept
-    assert [gap.why for gap in checks.stand_in(survey)] == ["the workstation stands in for the internet"]
+    assert [gap.why for gap in checks.stand_in(survey)] == ["the requests were sent from the workstation"]
 
 
 @pytest.mark.parametrize(

@@ -97,9 +97,9 @@ def selecting(**labels):
     ("attached", "message"),
     [
         (policy("shop/login", "HTTPRoute", "wiki", section="admin"), None),
-        (policy("shop/login", "HTTPRoute", "wiki", section="staff"), "its section staff"),
+        (policy("shop/login", "HTTPRoute", "wiki", section="staff"), "has no section staff"),
         (policy("network/login", "Gateway", "edge", section="https"), None),
-        (policy("network/login", "Gateway", "edge", section="secure"), "its section secure"),
+        (policy("network/login", "Gateway", "edge", section="secure"), "has no section secure"),
         (selecting(login="yes"), None),
         (selecting(login="true"), "its targetSelectors match no HTTPRoute"),
     ],

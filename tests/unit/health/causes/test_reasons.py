@@ -26,7 +26,7 @@ def cause(site):
         (
             {"selector": {"matchLabels": {"tier": "a"}}},
             {},
-            "lacks the labels of the claim's selector (tier=a)",
+            "lacks the labels of the PVC's selector (tier=a)",
         ),
         (
             {"resources": {"requests": {"storage": "2Gi"}}},
@@ -35,7 +35,7 @@ def cause(site):
         ),
         ({"accessModes": ["ReadWriteMany"]}, {}, "lacks the access mode ReadWriteMany"),
         ({}, {"volumeMode": "Block"}, "has the volumeMode Block"),
-        ({}, {"claimRef": {"namespace": "old", "name": "data"}}, "is reserved for the claim old/data"),
+        ({}, {"claimRef": {"namespace": "old", "name": "data"}}, "is reserved for PVC old/data"),
         ({"volumeName": "disk"}, {"storageClassName": "slow"}, "has the class slow"),
     ],
 )

@@ -181,3 +181,14 @@ def test_what_runs_only_on_a_node_that_is_away_needs_no_endpoint(optional, found
     site.workload("web", running(3600), nodeName="laptop")
     site.service()
     assert verdicts(site, optional_nodes=optional) == found
+
+
+@pytest.mark.parametrize(("name", "exposed"), [("http", "8080 (http)"), ("8080", "8080"), (None, "8080")])
+def test_a_named_port_is_listed_once(name, exposed):
+    site = Site("shop")
+    site.workload("web", READY)
+    site.service(target=9999)["spec"]["ports"][0].update(port=8080, name=name)
+    site.ingress()
+    messages = {finding.reason: finding.message for finding in health.findings(health.of_objects(site.items))}
+    assert messages["ServicePortNotFound"].endswith(f"port 80, but Service shop/web only exposes {exposed}")
+    assert messages["TargetPortNotFound"].endswith("which only expose 9090 (http)")

@@ -70,7 +70,7 @@ def test_a_workload_that_could_run_elsewhere_is_not_excused(site):
     as_stateful_set(site, "2")
     delete(site.item("Pod"))
     assert only_cause(with_laptops(site)).message == (
-        "0 of 1 ready; it waits for the end of pod web-0 on Node laptop, which is away"
+        "0 of 1 ready; it waits for pod web-0 to terminate on Node laptop, which is offline"
     )
 
 

@@ -39,7 +39,7 @@ def test_a_stateful_set_needs_its_majority_and_its_data_has_peers(site):
     placed(site, "abc", "db", kind="StatefulSet")
     for number, pod in enumerate(site.items[-3:]):
         pod["spec"]["volumes"] = [objects.mounting(f"data-db-{number}")[0]]
-    assert [*without(site, "home").stopped.values()] == ["1 of its 3 pods remain, which are no majority"]
+    assert [*without(site, "home").stopped.values()] == ["1 of its 3 pods remain, which is not a majority"]
     loss = without(site, "cloud")
     assert (loss.stopped, [stored.has_peers for stored in loss.data]) == ({}, [True])
 

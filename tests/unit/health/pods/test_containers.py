@@ -149,7 +149,7 @@ def test_a_limit_too_low_to_start_gets_no_grace(status):
         ),
         ("429 Too Many Requests - Server message: toomanyrequests", "limited", "mirror", False),
         ("tls: x509: certificate signed by unknown authority", "unknown authority", "certificate", False),
-        ("dial tcp: lookup example.org: no such host", "(no such host)", "resolves", False),
+        ("dial tcp: lookup example.org: no such host", "(no such host)", "can resolve", False),
         ("unexpected media type text/html", "unexpected media type text/html", "describe", False),
     ],
 )

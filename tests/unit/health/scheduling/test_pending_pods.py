@@ -51,7 +51,7 @@ def test_a_control_plane_that_is_closed_for_good_is_not_blamed(reason, taints, a
     node(site, "worker", *taints)
     cause = only_cause(waits(site, reason))
     assert (
-        str(cause) == f"Deployment shop/web: Unschedulable: 0 of 1 ready; no node takes pod web-0: {reason}"
+        str(cause) == f"Deployment shop/web: Unschedulable: 0 of 1 ready; no node can run pod web-0: {reason}"
     )
     assert advice in cause.remediation
 
@@ -218,7 +218,7 @@ def test_no_advice_opens_a_control_plane_for_the_next_pod(closing):
     site.item("Pod")["spec"] = {**site.item("Pod")["spec"], "nodeName": "boss"}
     cause = only_cause(site)
     assert cause.reason == "NextPodUnschedulable"
-    assert cause.remediation.startswith("A control-plane node may be closed on purpose.")
+    assert cause.remediation.startswith("A control-plane node may be unschedulable on purpose.")
 
 
 @pytest.mark.parametrize(
@@ -275,7 +275,7 @@ def test_a_full_node_of_a_volume_is_no_reason_to_move_the_data():
     cause = only_cause(site)
     assert (cause.reason, cause.remediation) == (
         "Unschedulable",
-        "Lower its requests, or add room on a node.",
+        "Lower its requests, or add node capacity.",
     )
     assert cause.message.endswith("is on east; container app requests memory 6Gi")
 
