@@ -1,9 +1,8 @@
-"""All findings of a snapshot, one for each object and reason.
+"""Run all analyzers on a snapshot and keep one finding per object and reason.
 
-An analyzer is a module in a folder of this package with one of these functions; no list names them.
-
-``analyze(snapshot)`` yields what fails. ``analyze_further(snapshot, known)`` runs after all of those, and gets what
-they have found. It yields what they leave unexplained, and what has not failed yet and so must explain nothing.
+Analyzers are discovered automatically: any module in a subpackage that defines one of two functions.
+``analyze(snapshot)`` yields current failures. ``analyze_further(snapshot, known)`` runs afterwards and receives those
+findings. It yields failures that are still unexplained, and latent problems, which must not be treated as causes.
 """
 
 from __future__ import annotations
@@ -23,7 +22,7 @@ from clusterspec.health.admission.quotas import with_quota
 from clusterspec.health.logs import controllers
 from clusterspec.health.snapshot import Snapshot
 
-_MOST_QUOTES = 6
+_MAX_EVIDENCE = 6
 
 
 @cache
@@ -39,25 +38,30 @@ def analyzers(name: str) -> tuple[Callable[..., Iterable[Finding]], ...]:
 
 
 def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
-    """Return every finding, also the young ones and those of no scenario; of one object the gravest first."""
+    """Return all findings by object, most severe first.
+
+    Includes findings within their grace period and findings that no scenario reports.
+    """
     first = [finding for analyze in analyzers("analyze") for finding in analyze(snapshot)]
     further = [finding for analyze in analyzers("analyze_further") for finding in analyze(snapshot, first)]
     merged: dict[Finding, Finding] = {}
     for finding in (*first, *further):
         if not snapshot.expectations.is_disabled(finding.reason, finding.rule):
-            merged[finding] = _merged(merged[finding], finding) if finding in merged else finding
-    found = defaultdict[Ref, list[Finding]](list)
+            merged[finding] = _merge_findings(merged[finding], finding) if finding in merged else finding
+    findings_by_object = defaultdict[Ref, list[Finding]](list)
     for finding in sorted(
-        merged.values(), key=lambda finding: (finding.object, _rank(finding), finding.reason)
+        merged.values(), key=lambda finding: (finding.object, _rank_finding(finding), finding.reason)
     ):
         from_operator = controllers.said_of(snapshot, finding.object) if finding.check == "conditions" else ()
-        stated = with_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
-        found[finding.object].append(replace(stated, evidence=(*finding.evidence, *from_operator)))
-    return dict(found)
+        annotated = with_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
+        findings_by_object[finding.object].append(
+            replace(annotated, evidence=(*finding.evidence, *from_operator))
+        )
+    return dict(findings_by_object)
 
 
-def _rank(finding: Finding) -> tuple[bool, ...]:
-    """Sorts the findings of one object: the most certain and the nearest to the cause first."""
+def _rank_finding(finding: Finding) -> tuple[bool, ...]:
+    """Return a sort key that puts an object's most certain and most direct findings first."""
     return (
         finding.suspect,
         finding.young,
@@ -65,30 +69,30 @@ def _rank(finding: Finding) -> tuple[bool, ...]:
         finding.check == "other",
         finding.level == "warning",
         finding.outdated,
-        # What a pod says is nearer to the cause than what its operator says of it.
+        # A pod's own status is closer to the root cause than its operator's conditions.
         finding.check == "conditions",
         finding.rule is not None and finding.rule.symptom,
     )
 
 
-def _merged(earlier: Finding, later: Finding) -> Finding:
-    """Return the graver of two findings with one object and reason, with what the other adds."""
-    graver, other = sorted((earlier, later), key=_rank)
+def _merge_findings(earlier: Finding, later: Finding) -> Finding:
+    """Merge two findings with the same object and reason into the more severe one."""
+    primary, other = sorted((earlier, later), key=_rank_finding)
     # A second quotation under the same heading, such as "event", only repeats the first.
-    headings = {quote.source.partition(" ")[0] for quote in graver.evidence}
+    headings = {quote.source.partition(" ")[0] for quote in primary.evidence}
     further = (quote for quote in other.evidence if quote.source.partition(" ")[0] not in headings)
-    concerns_everybody = not (graver.needed_by and other.needed_by)
+    concerns_everybody = not (primary.needed_by and other.needed_by)
     return replace(
-        graver,
-        evidence=(*graver.evidence, *further)[:_MOST_QUOTES],
-        related=tuple(dict.fromkeys((*graver.related, *other.related))),
-        because=tuple(dict.fromkeys((*graver.because, *other.because))),
-        needed_by=() if concerns_everybody else tuple(dict.fromkeys((*graver.needed_by, *other.needed_by))),
+        primary,
+        evidence=(*primary.evidence, *further)[:_MAX_EVIDENCE],
+        related=tuple(dict.fromkeys((*primary.related, *other.related))),
+        because=tuple(dict.fromkeys((*primary.because, *other.because))),
+        needed_by=() if concerns_everybody else tuple(dict.fromkeys((*primary.needed_by, *other.needed_by))),
     )
 
 
 def settled(finding: Finding) -> bool:
-    """Whether a cause will not pass until somebody changes something. Pass the deepest finding of a walk."""
+    """Whether a root cause will persist until someone intervenes. Pass the last finding of a cause chain."""
     if finding.young or finding.suspect:
         return False
     by_rule = finding.rule is not None and finding.rule.permanent

@@ -1,4 +1,4 @@
-"""Who gives a website's error although all its objects are healthy: its pod, or its route."""
+"""Determine whether the pod or the route causes a website's error when all objects look healthy."""
 
 from __future__ import annotations
 
@@ -25,76 +25,78 @@ from clusterspec.probes.web.http import Response
 from clusterspec.tracing.hops import Trace
 
 Ask = Callable[[str, str, int, str], Response | NetworkFailure]
-"""Requests a URL from a node, at an address and a port."""
-_OF_THE_CLASS = (NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS, CLASS_NOT_SERVED)
+"""A function (node, address, port, url) that sends a request from a node."""
+_INGRESS_CLASS_RULES = (NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS, CLASS_NOT_SERVED)
 _QUOTED_CHARACTERS = 4000
 
 
 def finding(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | None:
-    """Repeat a request at a ready pod, and compare the answers. Raises CannotObserve or LookupError."""
+    """Repeat a request directly at a ready pod and compare responses. Raises CannotObserve or LookupError."""
     parts = urlsplit(trace.url or url)
     pod, address, port = health.backends(snapshot, parts.geturl())[0]
     route = routes(snapshot, parts.hostname or "")[0]
     node = snapshot.get(pod)["spec"]["nodeName"]
     protocol = "plain HTTP"
-    answer = ask(node, address, port, parts._replace(scheme="http").geturl())
-    # A server of TLS closes the connection, or answers 400.
-    if not isinstance(answer, Response) or answer.status == HTTPStatus.BAD_REQUEST:
-        by_https = ask(node, address, port, parts._replace(scheme="https").geturl())
-        if isinstance(by_https, Response):
-            answer, protocol = by_https, "HTTPS"
-    direct = Evidence(f"{pod} at port {port} by {protocol}, from its node", str(answer))
-    if not isinstance(answer, Response) or answer.status == trace.status:
-        return _blame_pod(snapshot, pod, answer, direct)
-    return _blame_route(snapshot, route, trace, direct) if answer.status < HTTPStatus.BAD_REQUEST else None
+    response = ask(node, address, port, parts._replace(scheme="http").geturl())
+    # A TLS server closes a plain HTTP connection, or returns 400.
+    if not isinstance(response, Response) or response.status == HTTPStatus.BAD_REQUEST:
+        https_response = ask(node, address, port, parts._replace(scheme="https").geturl())
+        if isinstance(https_response, Response):
+            response, protocol = https_response, "HTTPS"
+    direct = Evidence(f"{pod} at port {port} by {protocol}, from its node", str(response))
+    if not isinstance(response, Response) or response.status == trace.status:
+        return _blame_pod(snapshot, pod, response, direct)
+    return _blame_route(snapshot, route, trace, direct) if response.status < HTTPStatus.BAD_REQUEST else None
 
 
 def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
-    """Return why the routes of an unpublished name have no address, from which its record would be made."""
+    """Return the IngressClass findings that leave a host's routes without an address, and so without DNS."""
     return [
         replace(finding, suspect=False)
         for route in routes(snapshot, host)
         if not table(snapshot.get(route), "status", "loadBalancer").get("ingress")
         for finding in snapshot.derived(by_object).get(route, ())
-        if finding.rule in _OF_THE_CLASS
+        if finding.rule in _INGRESS_CLASS_RULES
     ]
 
 
 def of_pod(snapshot: Snapshot, pod: Ref, message: str, *evidence: str, rule: Rule = ERROR_ANSWER) -> Finding:
-    """Return the finding of a workload whose ready pod gives the wrong answer itself, with the error that it logs."""
+    """Build the finding for a workload whose ready pod returns the error, quoting the pod's log."""
     logged = errors.last_logged(snapshot, pod)
     advice = f"Read its log: `{pod.kubectl('logs')}`" if rule is ERROR_ANSWER else None
     quotes = (*evidence, *(logged.evidence if logged else ()))
     return Finding.of(rule, snapshot.derived(Pods).top(pod), message, *quotes, remediation=advice)
 
 
-def _blame_pod(snapshot: Snapshot, pod: Ref, answer: Response | NetworkFailure, direct: Evidence) -> Finding:
-    message = f"its ready pod itself {_describe_response(answer)}"
+def _blame_pod(
+    snapshot: Snapshot, pod: Ref, response: Response | NetworkFailure, direct: Evidence
+) -> Finding:
+    message = f"its ready pod itself {_describe_response(response)}"
     logged = errors.last_logged(snapshot, pod)
     if logged and not logged.suspect:
-        # The failed request is the second fact beside the log.
+        # The failed request confirms the error in the log.
         evidence = (*logged.evidence, direct)
         return replace(logged, message=f"{message}; {logged.message}", evidence=evidence, level="problem")
-    # Any program answers 404 to what was meant for another one.
-    doubtful = not isinstance(answer, Response) or answer.status == HTTPStatus.NOT_FOUND
-    return replace(of_pod(snapshot, pod, message, direct), suspect=doubtful)
+    # A 404 may only mean that the request was routed to the wrong application.
+    is_uncertain = not isinstance(response, Response) or response.status == HTTPStatus.NOT_FOUND
+    return replace(of_pod(snapshot, pod, message, direct), suspect=is_uncertain)
 
 
-def _describe_response(answer: Response | NetworkFailure) -> str:
-    if not isinstance(answer, Response):
-        return f"does not answer: {answer}"
-    if answer.status < HTTPStatus.BAD_REQUEST:
-        return f"redirects in a loop, to {answer.headers.get('location', '').partition('?')[0]}"
-    # It may be plain text, and the texts of two elements must not run together.
-    page = line(written(f"<html>{answer.text[:_QUOTED_CHARACTERS].replace('<', ' <')}", "html"))
-    return f"answers HTTP {answer.status}: {page}" if page else f"answers HTTP {answer.status}"
+def _describe_response(response: Response | NetworkFailure) -> str:
+    if not isinstance(response, Response):
+        return f"does not answer: {response}"
+    if response.status < HTTPStatus.BAD_REQUEST:
+        return f"redirects in a loop, to {response.headers.get('location', '').partition('?')[0]}"
+    # The body may be plain text. Add spaces so that the text of adjacent elements stays separate.
+    page = line(written(f"<html>{response.text[:_QUOTED_CHARACTERS].replace('<', ' <')}", "html"))
+    return f"answers HTTP {response.status}: {page}" if page else f"answers HTTP {response.status}"
 
 
 def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence) -> Finding:
     # A gateway's error may also come from the network between the controller and the pod.
-    doubtful = not trace.status or trace.status >= HTTPStatus.BAD_GATEWAY
+    is_uncertain = not trace.status or trace.status >= HTTPStatus.BAD_GATEWAY
     for finding in snapshot.derived(by_object).get(route, ()):
-        if finding.suspect and not doubtful:
+        if finding.suspect and not is_uncertain:
             return replace(finding, suspect=False, evidence=(*finding.evidence, direct))
     annotations = table(snapshot.get(route), "metadata", "annotations")
     settings = [f"{key}: {value}" for key, value in annotations.items() if "ingress" in key]
@@ -104,9 +106,9 @@ def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence)
     return Finding.of(
         ERROR_ANSWER,
         route,
-        f"its pod serves the request, and its controller answers {trace.hops[-1].note}",
+        f"its pod serves the request, but its controller returns {trace.hops[-1].note}",
         direct,
         Evidence(f"settings of {route}", "; ".join(settings)),
         remediation="Check its paths and annotations, and read the log of the ingress controller.",
-        suspect=doubtful,
+        suspect=is_uncertain,
     )

@@ -1,7 +1,7 @@
-"""What is meant for the private network is not served at a public address.
+"""Check that internal hosts are not served at a public IP address.
 
-A proxy chooses a route by the name in the request, whatever DNS says. So an internal host is asked at the addresses of
-the public ones.
+A proxy selects the route by the hostname in the request, regardless of DNS. Each internal host is therefore requested
+at the addresses of the public hosts.
 """
 
 from __future__ import annotations
@@ -25,31 +25,37 @@ from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import front_page, is_for_the_inside
 
-_MOST_ADDRESSES = 6
-_MOST_PATHS = 3
+_MAX_ADDRESSES = 6
+_MAX_PATHS = 3
 
 
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
-    """Yield the result of each public entrance for one host, if that is internal."""
+    """Yield one result per public endpoint for an internal host; nothing for other hosts."""
     rule = front_page(host)[0]
     is_on_both = not is_for_the_inside(host) and _has_only_an_internal_name(survey, host)
     if rule is None or not (is_for_the_inside(host) or is_on_both):
         return
     if not (host.internal or is_on_both) and survey.visitor.internet is None:
-        why = "they admit only private addresses, which only a vantage point on the internet could try"
+        why = "testing an allowlist of private addresses needs a vantage point on the internet"
         yield Undecided(host.name, why)
         return
-    rule, inside = _witness(survey, host) or (rule, None)
+    rule, internal_response = _fetch_control_response(survey, host) or (rule, None)
     entrances = _public_entrances(survey, host)
     if not entrances:
-        yield Undecided(host.name, "they are internal, and no public address of the cluster answers")
-    for entrance, is_sure in list(entrances.items())[:_MOST_ADDRESSES]:
-        answer = exchange.ask(entrance, rule.sample)
-        failure = FailedRequest(host, entrance, rule, described(answer))
-        if inside and _is_of_the_application(answer) and _is_the_same(answer, inside):
+        yield Undecided(host.name, "the host is internal, and no public address of the cluster responds")
+    for entrance, is_sure in list(entrances.items())[:_MAX_ADDRESSES]:
+        response = exchange.ask(entrance, rule.sample)
+        failure = FailedRequest(host, entrance, rule, described(response))
+        if (
+            internal_response
+            and _is_application_response(response)
+            and _is_same_response(response, internal_response)
+        ):
             internal = next((listener for listener in host.listeners if listener.internal), None)
-            meant = f"it is meant for {internal}" if internal else "it admits only private addresses"
-            message = f"{host.name} is served at {entrance} to {entrance.vantage.name}, although {meant}"
+            restriction = f"it is meant for {internal}" if internal else "it admits only private addresses"
+            message = (
+                f"{host.name} is served at {entrance} to {entrance.vantage.name}, although {restriction}"
+            )
             # With split DNS, the workstation does not see that such a host has a public name too.
             is_doubtful = not is_sure or (is_on_both and survey.visitor.internet is None)
             cause = Finding.of(
@@ -57,37 +63,37 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
             )
             advice = "Take the public Gateway out of its parentRefs, unless it is meant to be public."
             yield with_way(replace(cause, remediation=advice) if is_on_both else cause, failure)
-        elif inside:
+        elif internal_response:
             yield Kept(host.name, str(failure))
         else:
-            # A host that is down is served nowhere.
+            # A host that is down proves nothing, because it is not served anywhere.
             yield Undecided(host.name, NO_ANSWER, blocked=True)
 
 
 def _has_only_an_internal_name(survey: Survey, host: PublishedHost) -> bool:
-    """Whether a host of an internal listener and of another one resolves to no public address."""
+    """Whether a host has an internal listener and resolves only to private addresses."""
     addresses = survey.names[host.name].addresses
     return any(listener.internal for listener in host.listeners) and all(map(is_private, addresses))
 
 
-def _witness(survey: Survey, host: PublishedHost) -> tuple[Path, Response] | None:
-    """Return a rule at which the application is seen to answer inside, and that answer."""
+def _fetch_control_response(survey: Survey, host: PublishedHost) -> tuple[Path, Response] | None:
+    """Return a rule at which the application responds internally, and its response, as a positive control."""
     rules = [path for path in host.served if path.protocol == "http" and path.sample]
     for endpoint in survey.answering(host)[:1]:
-        for rule in sorted(rules, key=lambda path: len(path.sample))[:_MOST_PATHS]:
-            if _is_of_the_application(answer := exchange.ask(endpoint, rule.sample)):
-                return rule, answer
+        for rule in sorted(rules, key=lambda path: len(path.sample))[:_MAX_PATHS]:
+            if _is_application_response(response := exchange.ask(endpoint, rule.sample)):
+                return rule, response
     return None
 
 
 def _public_entrances(survey: Survey, host: PublishedHost) -> dict[Endpoint, bool]:
-    """Return where public hosts are served, each with whether the internet is known to get there."""
+    """Return the endpoints of public hosts, each with whether it is known to be internet-reachable."""
     visitor = survey.visitor
     entrances: dict[Endpoint, bool] = {}
     for other in (other for other in survey.hosts.values() if not is_for_the_inside(other)):
         for endpoint in survey.answering(other):
             is_public = any(listener.public for listener in other.listeners)
-            # A firewall may stand before an IPv6 address that the workstation reaches in its own network.
+            # An IPv6 address that the workstation reaches locally may be firewalled from the internet.
             is_routed = not is_private(endpoint.address) and (
                 ":" not in endpoint.address or bool(visitor.internet)
             )
@@ -100,12 +106,16 @@ def _public_entrances(survey: Survey, host: PublishedHost) -> dict[Endpoint, boo
     return entrances
 
 
-def _is_of_the_application(answer: Response | NetworkFailure) -> TypeGuard[Response]:
-    if not isinstance(answer, Response) or looks_like_a_proxy(answer):
+def _is_application_response(response: Response | NetworkFailure) -> TypeGuard[Response]:
+    if not isinstance(response, Response) or looks_like_a_proxy(response):
         return False
-    return answer.status != HTTPStatus.FORBIDDEN and answer.status < HTTPStatus.INTERNAL_SERVER_ERROR
+    return response.status != HTTPStatus.FORBIDDEN and response.status < HTTPStatus.INTERNAL_SERVER_ERROR
 
 
-def _is_the_same(answer: Response, inside: Response) -> bool:
-    """A default backend may answer every name with a page of its own."""
-    return described(answer) == described(inside) if answer.status in REDIRECTS else alike(answer, inside)
+def _is_same_response(response: Response, internal_response: Response) -> bool:
+    """Whether the public response matches the internal one, rather than being a default backend's page."""
+    return (
+        described(response) == described(internal_response)
+        if response.status in REDIRECTS
+        else alike(response, internal_response)
+    )

@@ -1,4 +1,4 @@
-"""What a policy, middleware or annotation protects asks a stranger for a login, on every path of its route."""
+"""Check that every path protected by a policy, middleware or annotation requires a login."""
 
 from __future__ import annotations
 
@@ -19,43 +19,47 @@ from clusterspec.websites.browser import described, fails, looks_like_a_proxy
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 
-_MOST_PATHS = 20
+_MAX_PATHS = 20
 
 
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
-    """Yield the result of each protected path of a host, and of each rule that leads around one."""
+    """Yield a result for each protected path of a host, and for each rule that bypasses a protected path."""
     public = [Path(host.routes[0], path) for path in survey.visitor.public_paths.get(host.name, ())]
     paths = [
         path
         for path in host.paths
-        if (path.logins or _bypassed(host, path))
+        if (path.logins or _find_bypassed_rule(host, path))
         and not path.redirects
-        and not any(meant.matches(path.sample) and len(meant.value) >= len(path.sample) for meant in public)
-    ]
-    askable = [path for path in paths if path.sample and path.protocol == "http"][:_MOST_PATHS]
-    if len(askable) < len(paths):
-        yield Undecided(
-            host.name, "some of their protected paths were not asked: patterns, headers, or too many"
+        and not any(
+            public_path.matches(path.sample) and len(public_path.value) >= len(path.sample)
+            for public_path in public
         )
-    if askable and not survey.answering(host):
+    ]
+    testable = [path for path in paths if path.sample and path.protocol == "http"][:_MAX_PATHS]
+    if len(testable) < len(paths):
+        yield Undecided(
+            host.name,
+            "some protected paths were skipped because they match on patterns or headers, or there are too many",
+        )
+    if testable and not survey.answering(host):
         yield Undecided(host.name, NO_ANSWER, blocked=True)
-    for path in askable:
-        for endpoint in _endpoints(survey, host, path):
-            yield from _of_path(survey, host, endpoint, path)
+    for path in testable:
+        for endpoint in _list_endpoints(survey, host, path):
+            yield from _check_path(survey, host, endpoint, path)
 
 
-def _bypassed(host: PublishedHost, path: Path) -> Path | None:
+def _find_bypassed_rule(host: PublishedHost, path: Path) -> Path | None:
     """Return the protected rule that would get the requests of an unprotected one with the same Service."""
-    above = (
+    covering_rules = (
         protected
         for protected in host.protected
         if protected.matches(path.sample or path.value) and {*protected.backends} & {*path.backends}
     )
-    return None if path.guards else next(above, None)
+    return None if path.guards else next(covering_rules, None)
 
 
-def _endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endpoint]:
-    """A route of a listener without TLS is asked there: it may serve what the one with TLS protects."""
+def _list_endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endpoint]:
+    """Yield the endpoints for a path. Plain HTTP listeners count too: they may expose what HTTPS protects."""
     for endpoint in survey.answering(host):
         if path in host.served:
             yield endpoint
@@ -63,10 +67,10 @@ def _endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endp
             yield from (replace(endpoint, port=listener.port, tls=False) for listener in path.listeners[:1])
 
 
-def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path) -> Iterator[Result]:
+def _check_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path) -> Iterator[Result]:
     page = survey.page(endpoint, path.sample)
     failure = FailedRequest(host, endpoint, path, described(page))
-    bypassed = _bypassed(host, path)
+    bypassed = _find_bypassed_rule(host, path)
     barrier = _find_barrier(page, host.name) if isinstance(page, Page) else NO_BARRIER
     if barrier.evidence:
         yield Kept(host.name, f"{failure.url} at {endpoint}: {barrier.evidence}")
@@ -76,24 +80,24 @@ def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path
         yield from () if bypassed else [Undecided(host.name, NO_ANSWER, blocked=True)]
     elif bypassed:
         message = f"{failure.url} is served without a login, although {bypassed.logins[0]} protects {bypassed.value}"
-        # A route of its own for a path is how an exception is made on purpose.
-        is_meant = bypassed.route != path.route and path.sample != bypassed.sample
+        # A separate route for one path is the usual way to make a deliberate exception.
+        is_intended = bypassed.route != path.route and path.sample != bypassed.sample
         yield with_way(
-            Finding.of(PATH_WITHOUT_LOGIN, path.route, message, level="warning" if is_meant else "problem"),
+            Finding.of(
+                PATH_WITHOUT_LOGIN, path.route, message, level="warning" if is_intended else "problem"
+            ),
             failure,
         )
     elif endpoint.vantage is not survey.visitor.internet and len(path.logins) < len(path.guards):
-        yield Undecided(
-            host.name, "they may spare the workstation the login because of its address", blocked=True
-        )
+        yield Undecided(host.name, "the workstation's IP address may be exempt from the login", blocked=True)
     else:
         guard = path.logins[0]
-        message = f"{failure.url} gives a stranger {failure.seen}, in spite of its {guard.setting}"
+        message = f"{failure.url} returns {failure.seen} to an anonymous user, despite its {guard.setting}"
         yield with_way(Finding.of(LOGIN_NOT_ASKED, guard.object, message), failure)
 
 
 def _find_barrier(page: Page, host: str) -> Barrier:
-    """A redirect to another host is classified by its URL, unless that host showed a login."""
+    """Return a page's login barrier. A redirect to another host that shows no login is classified by URL."""
     last_url = page.redirects[-1] if page.response.status in REDIRECTS and page.redirects else page.url
     return (
         page.barrier
@@ -103,7 +107,7 @@ def _find_barrier(page: Page, host: str) -> Barrier:
 
 
 def _is_served(survey: Survey, endpoint: Endpoint, path: Path, response: Response) -> bool:
-    """The application's own 404 also shows that the proxy has let a stranger through."""
+    """Whether the request reached the application. The application's own 404 also proves that."""
     if response.status < HTTPStatus.BAD_REQUEST:
         return not looks_like_a_proxy(response)
     pod = survey.pod(endpoint, path) if path.logins and not looks_like_a_proxy(response) else None

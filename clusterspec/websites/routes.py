@@ -20,7 +20,7 @@ def every(api: Api, selector: str = NOT_OURS) -> tuple[Ingress, ...]:
 
 
 def of_hosts(hosts: Iterable[PublishedHost]) -> list[Route]:
-    """Return the HTTPRoutes and IngressRoutes of these hosts, without those that only lead from HTTP to HTTPS."""
+    """Return the HTTPRoutes and IngressRoutes of these hosts, excluding HTTP-to-HTTPS redirects."""
     by_route = defaultdict[Ref, list[tuple[str, Path]]](list)
     for host in hosts:
         for path in host.served:
@@ -46,7 +46,9 @@ def _route(route: Ref, paths: list[tuple[str, Path]]) -> Route:
         },
         addresses=tuple(sorted({address for _, listener in listeners for address in listener.addresses})),
         rootless=tuple(
-            host for host in hosts if not any(path.matches("/") for own, path in paths if own == host)
+            host
+            for host in hosts
+            if not any(path.matches("/") for path_host, path in paths if path_host == host)
         ),
         paths=tuple(dict.fromkeys(f"{host}{path.sample or path.value}" for host, path in paths)),
         filtered=any(guard.demands == "address" for _, path in paths for guard in path.guards),

@@ -1,4 +1,4 @@
-"""Admission webhooks that must admit their own pods: once all of these are gone, none is created again."""
+"""Find admission webhooks that block pod creation, including the creation of their own pods."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from clusterspec.text import listed
 
 WEBHOOK_STOPS_PODS = Rule(
     "WebhookStopsPods",
-    summary="An admission webhook that fails closed has no ready pod, so no evicted pod would be created again.",
-    remediation="Get its pods ready, or delete the webhook if its program is gone.",
+    summary="A fail-closed admission webhook has no ready pod, so evicted pods could not be recreated.",
+    remediation="Get its pods ready, or delete the webhook if its application was uninstalled.",
     failing="The program behind a webhook for all new pods was uninstalled.",
     harmless="That webhook has `failurePolicy: Ignore`.",
     check="admission",
@@ -25,66 +25,74 @@ WEBHOOK_STOPS_PODS = Rule(
 )
 WEBHOOK_BLOCKS_ITSELF = Rule(
     "WebhookBlocksItself",
-    summary="An admission webhook that fails closed must admit its own pods, so none returns once all are gone.",
-    remediation="Leave its own namespace out by the webhook's namespaceSelector.",
+    summary="A fail-closed admission webhook intercepts its own pods, so it cannot recover once all of them are gone.",
+    remediation="Exclude the webhook's own namespace in its namespaceSelector.",
     failing="A webhook for all new pods has `failurePolicy: Fail` and no selector.",
-    harmless="Its namespaceSelector leaves its own namespace out.",
+    harmless="The webhook's namespaceSelector excludes its own namespace.",
     check="webhooks",
     needs=("Namespace", "Pod", "Service"),
     permanent=True,
 )
 
-_FOR_NEW_PODS = {"operations": {"CREATE", "*"}, "apiGroups": {"", "*"}, "resources": {"pods", "*", "*/*"}}
+_POD_CREATION_RULE = {
+    "operations": {"CREATE", "*"},
+    "apiGroups": {"", "*"},
+    "resources": {"pods", "*", "*/*"},
+}
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield those that every check looks for; a scenario asks for the others."""
+    """Yield the webhook findings that are always checked. The remaining rule runs only in a scenario."""
     yield from in_their_own_way(snapshot)
 
 
 def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the configurations with such a webhook."""
+    """Yield findings for fail-closed webhooks that intercept their own pods."""
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
             for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
-                if own := _own_pods_to_admit(snapshot, webhook):
+                if webhook_pods := _find_own_intercepted_pods(snapshot, webhook):
                     yield Finding.of(
                         WEBHOOK_BLOCKS_ITSELF,
                         ref,
                         f"{webhook['name']} must admit its own pods, and refuses every pod while none of them runs",
-                        Evidence("its pods", listed([pod.name for pod in own])),
-                        remediation=f"Leave the namespace {own[0].namespace} out by the webhook's namespaceSelector.",
+                        Evidence("its pods", listed([pod.name for pod in webhook_pods])),
+                        remediation=f"Exclude namespace {webhook_pods[0].namespace} in the webhook's "
+                        "namespaceSelector.",
                         latent=True,
                         aside=True,
                     )
 
 
 def stopping_moved_pods(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the webhooks that refuse new pods now, and those that would for ever once their only node is drained."""
-    in_own_way = {finding.object: finding for finding in in_their_own_way(snapshot)}
+    """Yield findings for webhooks that reject new pods now, or would after their only node is drained."""
+    self_blocking = {finding.object: finding for finding in in_their_own_way(snapshot)}
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
             for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
-                service = _service(webhook)
+                service = _get_service_ref(webhook)
                 nodes = _nodes_with_ready_pods(snapshot, service)
-                if nodes is not None and not nodes and (pod := _admitted_pod(snapshot, webhook)):
+                if nodes is not None and not nodes and (pod := _describe_intercepted_pod(snapshot, webhook)):
                     message = (
                         f"{webhook['name']} has no ready pod behind {service}, and must admit the next {pod}"
                     )
                     yield Finding.of(WEBHOOK_STOPS_PODS, ref, message, because=(service,))
                 elif (
-                    nodes and len(nodes) == 1 and ref in in_own_way and _own_pods_to_admit(snapshot, webhook)
+                    nodes
+                    and len(nodes) == 1
+                    and ref in self_blocking
+                    and _find_own_intercepted_pods(snapshot, webhook)
                 ):
-                    yield in_own_way[ref]
+                    yield self_blocking[ref]
 
 
-def _service(webhook: JsonObject) -> Ref:
+def _get_service_ref(webhook: JsonObject) -> Ref:
     server = part(webhook, "clientConfig", "service")
     return Ref("Service", server.get("namespace", ""), server.get("name", ""))
 
 
 def _nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
-    """Return None if the objects do not say: for a URL, or a Service without a selector."""
+    """Return the nodes with a ready pod of the Service; None for a URL or a Service without a selector."""
     if service.name and snapshot.lacks(service):
         return set()
     selector = part(snapshot.get(service), "spec", "selector")
@@ -98,15 +106,17 @@ def _nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
     return {part(pod, "spec").get("nodeName", "") for pod in pods if is_ready(pod)}
 
 
-def _admitted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
-    """Return "pod of Deployment shop/wiki" for a ready pod whose successor the webhook would be asked about."""
-    of_namespaces = part(webhook, "namespaceSelector")
+def _describe_intercepted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
+    """Return "pod of Deployment shop/wiki" for a ready pod whose replacement the webhook would intercept."""
+    namespace_selector = part(webhook, "namespaceSelector")
     for ref, pod in snapshot.of("Pod").items():
         namespace, workload = (
             snapshot.get(Ref("Namespace", "", ref.namespace)),
             snapshot.derived(Pods).top(ref),
         )
-        in_namespace = not of_namespaces or (namespace and selects(of_namespaces, labels(namespace)))
+        in_namespace = not namespace_selector or (
+            namespace and selects(namespace_selector, labels(namespace))
+        )
         is_moved = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
         if is_moved and in_namespace and selects(part(webhook, "objectSelector"), labels(pod)):
             return f"pod of {workload}"
@@ -114,25 +124,34 @@ def _admitted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
 
 
 def _stops_new_pods(webhook: JsonObject) -> bool:
-    """Match conditions are not evaluated, and may well leave its own pods out."""
+    """Whether a webhook intercepts pod creation and fails closed.
+
+    Webhooks with matchConditions are skipped: the conditions are not evaluated and may exclude the webhook's own
+    pods.
+    """
     if webhook.get("failurePolicy") == "Ignore" or webhook.get("matchConditions"):
         return False
     return any(
         rule.get("scope") != "Cluster"
-        and all(not words.isdisjoint(rule.get(key) or ()) for key, words in _FOR_NEW_PODS.items())
+        and all(
+            not matching_values.isdisjoint(rule.get(key) or ())
+            for key, matching_values in _POD_CREATION_RULE.items()
+        )
         for rule in parts(webhook, "rules")
     )
 
 
-def _own_pods_to_admit(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
-    service = _service(webhook)
+def _find_own_intercepted_pods(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
+    service = _get_service_ref(webhook)
     selector = part(snapshot.get(service), "spec", "selector")
-    namespace, of_namespaces = (
+    namespace, namespace_selector = (
         snapshot.get(Ref("Namespace", "", service.namespace)),
         part(webhook, "namespaceSelector"),
     )
-    # Without its object, the labels of the namespace are unknown.
-    if not selector or (of_namespaces and not (namespace and selects(of_namespaces, labels(namespace)))):
+    # The namespace's labels are unknown if the snapshot lacks the Namespace object.
+    if not selector or (
+        namespace_selector and not (namespace and selects(namespace_selector, labels(namespace)))
+    ):
         return []
     return [
         ref

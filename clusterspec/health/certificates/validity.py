@@ -1,4 +1,4 @@
-"""Certificates that are in use and have expired, do not fit, or will fail although they are still Ready."""
+"""Find certificates in use that have expired, do not match their host, or will fail despite being Ready."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ CERTIFICATE_EXPIRED = Rule(
     "CertificateExpired",
     summary="A certificate that is in use has expired.",
     remediation="Replace the certificate.",
-    failing="An Ingress serves a Secret whose certificate ended a day ago.",
-    harmless="An expired certificate lies in a Secret that nothing uses.",
+    failing="An Ingress serves a Secret whose certificate expired a day ago.",
+    harmless="An expired certificate is in a Secret that nothing uses.",
     check="references",
     needs=("Secret",),
     permanent=True,
@@ -46,26 +46,26 @@ NOT_RENEWED = Rule(
 )
 AUTHORITY_REPLACED = Rule(
     "AuthorityReplaced",
-    summary="A certificate is signed by an earlier key or name of its private authority.",
-    remediation="Have it issued again: `cmctl renew`.",
-    failing="The authority's Secret was made anew, and its Certificates are still Ready with the old signature.",
-    harmless="The authority was renewed with the same key and name.",
+    summary="A certificate was signed with a previous key or name of its private CA.",
+    remediation="Reissue the certificate: `cmctl renew`.",
+    failing="The CA's Secret was recreated, and its Certificates are still Ready with the old signature.",
+    harmless="The CA was renewed with the same key and name.",
     check="references",
     needs=("Secret", "Certificate"),
 )
 AUTHORITY_ENDS_FIRST = Rule(
     "AuthorityEndsFirst",
-    summary="A private authority expires within a month, before a certificate that it has signed is renewed.",
-    remediation="Renew the authority, and then have its certificates issued again.",
-    failing="The authority ends in 9 days, and its certificate is renewed in 200.",
-    harmless="The authority ends in 9 days, and its certificate is renewed in 5.",
+    summary="A private CA expires within a month, before a certificate that it has signed is renewed.",
+    remediation="Renew the CA, then reissue its certificates.",
+    failing="The CA expires in 9 days, and its certificate is renewed in 200.",
+    harmless="The CA expires in 9 days, and its certificate is renewed in 5.",
     check="references",
     needs=("Secret", "Certificate"),
 )
 STALE_CERTIFICATE = Rule(
     "StaleCertificate",
-    summary="A container mounts a certificate by subPath, and has run since before its renewal.",
-    remediation="Mount the Secret as a folder, without subPath.",
+    summary="A container mounts a certificate with subPath and has not restarted since the renewal.",
+    remediation="Mount the Secret as a directory, without subPath.",
     failing="`tls.crt` is mounted by subPath into a container that is older than the certificate.",
     harmless="The whole Secret is mounted, so the kubelet updates the file.",
     check="references",
@@ -80,28 +80,28 @@ Uses = Sequence[tuple[Ref, Reference]]
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield all these findings. Most need the Secrets."""
+    """Yield the certificate validity findings. Most rules require Secrets in the snapshot."""
     for secret, uses in snapshot.derived(References).to.items():
         if secret.kind in {"Secret", "ConfigMap"} and "data" in snapshot.get(secret):
-            yield from _in_use(snapshot, secret, uses)
+            yield from _check_used_certificate(snapshot, secret, uses)
     for certificate, item in snapshot.of("Certificate").items():
         secret = Ref("Secret", certificate.namespace, str(table(item, "spec").get("secretName")))
-        for issuer in _targets(snapshot, certificate, "issuer"):
-            for authority in _targets(snapshot, issuer, "authority"):
-                replaced = list(_authority_replaced(snapshot, certificate, secret, issuer, authority))
-                yield from replaced or _authority_ends_first(snapshot, certificate, authority)
+        for issuer in _get_reference_targets(snapshot, certificate, "issuer"):
+            for ca_secret in _get_reference_targets(snapshot, issuer, "authority"):
+                replaced = list(_check_ca_replaced(snapshot, certificate, secret, issuer, ca_secret))
+                yield from replaced or _check_ca_expiry(snapshot, certificate, ca_secret)
     for secret, item in snapshot.of("Secret").items():
         if issued := table(item, "status").get("notBefore"):
-            yield from _stale_mounts(snapshot, secret, issued)
+            yield from _check_stale_mounts(snapshot, secret, issued)
 
 
-def _targets(snapshot: Snapshot, ref: Ref, role: Role) -> list[Ref]:
+def _get_reference_targets(snapshot: Snapshot, ref: Ref, role: Role) -> list[Ref]:
     references = snapshot.derived(References).of.get(ref, ())
     return [reference.target for reference in references if reference.role == role]
 
 
-def _in_use(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
-    """Yield the gravest flaw of the certificate in a Secret. Scrubbing has put its fields into the status."""
+def _check_used_certificate(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
+    """Yield the most severe problem of a Secret's certificate. The scrubber stores its fields in `status`."""
     item = snapshot.get(secret)
     certificate = table(item, "status")
     names: list[str] = certificate.get("dnsNames") or []
@@ -115,81 +115,85 @@ def _in_use(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
     issued_for = table(item, "metadata", "annotations").get("cert-manager.io/certificate-name")
     if certificate and required and snapshot.age(certificate["notAfter"]) > 0:
         message = f"its certificate expired at {certificate['notAfter']}"
-        yield _of_secret(snapshot, CERTIFICATE_EXPIRED, secret, message, required)
+        yield _build_secret_finding(snapshot, CERTIFICATE_EXPIRED, secret, message, required)
     elif names and uncovered:
         message = f"its certificate does not cover {uncovered[0][1].host}, only {listed(names)}"
-        yield _of_secret(snapshot, CERTIFICATE_FOR_OTHER_NAMES, secret, message, uncovered)
+        yield _build_secret_finding(snapshot, CERTIFICATE_FOR_OTHER_NAMES, secret, message, uncovered)
     elif (
         issued_for
         and not snapshot.derived(References).makers.get(secret)
         and _is_orphan(snapshot, secret, issued_for)
     ):
         message = f"nothing renews it, because its Certificate {issued_for} is gone or writes another Secret"
-        yield _of_secret(snapshot, NOT_RENEWED, secret, message, uses)
+        yield _build_secret_finding(snapshot, NOT_RENEWED, secret, message, uses)
     elif served and not all(table(item, "data").get(key) for key in ("tls.crt", "tls.key")):
-        yield _of_secret(snapshot, KEY_NOT_FOUND, secret, "it lacks tls.crt or tls.key", served)
+        yield _build_secret_finding(snapshot, KEY_NOT_FOUND, secret, "it lacks tls.crt or tls.key", served)
 
 
-def _of_secret(snapshot: Snapshot, rule: Rule, secret: Ref, message: str, uses: Uses) -> Finding:
+def _build_secret_finding(snapshot: Snapshot, rule: Rule, secret: Ref, message: str, uses: Uses) -> Finding:
     users = tuple(dict.fromkeys(user for user, _ in uses))
-    makers = snapshot.derived(References).makers.get(secret, ())
+    producers = snapshot.derived(References).makers.get(secret, ())
     return Finding.of(
         rule,
         secret,
         f"{message}; {users[0]} uses it",
-        remediation=f"Find out why it is not renewed: `{makers[0].kubectl('describe')}`"
-        if makers and rule is not CERTIFICATE_FOR_OTHER_NAMES
+        remediation=f"Find out why it is not renewed: `{producers[0].kubectl('describe')}`"
+        if producers and rule is not CERTIFICATE_FOR_OTHER_NAMES
         else None,
         related=users,
-        because=makers,
+        because=producers,
         needed_by=users,
         latent=rule is NOT_RENEWED,
     )
 
 
 def _is_orphan(snapshot: Snapshot, secret: Ref, certificate: str) -> bool:
-    """Whether a Secret that no Certificate beside it writes is no copy of one in another namespace."""
+    """Whether a Secret without a Certificate is orphaned, rather than copied from another namespace."""
     originals = (ref for ref in snapshot.of("Certificate") if ref.name == certificate)
     return snapshot.knows("Certificate") and all(ref.namespace == secret.namespace for ref in originals)
 
 
-def _authority_replaced(
-    snapshot: Snapshot, certificate: Ref, secret: Ref, issuer: Ref, authority: Ref
+def _check_ca_replaced(
+    snapshot: Snapshot, certificate: Ref, secret: Ref, issuer: Ref, ca_secret: Ref
 ) -> Iterator[Finding]:
     leaf = table(snapshot.get(secret), "status")
-    root = table(snapshot.get(authority), "status")
-    for what, signer, present in (
+    root = table(snapshot.get(ca_secret), "status")
+    for attribute, signer, current in (
         ("key", leaf.get("authorityKeyId"), root.get("subjectKeyId")),
         ("name", leaf.get("issuer"), root.get("subject")),
     ):
-        if signer and present and present != signer:
+        if signer and current and current != signer:
             yield Finding.of(
                 AUTHORITY_REPLACED,
                 certificate,
-                f"it is signed by an earlier {what} of {issuer}, so whoever trusts {authority} rejects it",
-                Evidence(f"certificate in {secret}", f"{what} of the former authority: {signer}"),
-                Evidence(f"certificate in {authority}", f"its {what}: {present}"),
-                remediation=f"Have it issued again: `cmctl renew -n {certificate.namespace} {certificate.name}`",
-                related=(secret, issuer, authority),
+                f"it was signed with a previous {attribute} of {issuer}, so clients that trust {ca_secret} reject it",
+                Evidence(f"certificate in {secret}", f"{attribute} of the previous CA: {signer}"),
+                Evidence(f"certificate in {ca_secret}", f"its {attribute}: {current}"),
+                remediation=f"Reissue the certificate: `cmctl renew -n {certificate.namespace} {certificate.name}`",
+                related=(secret, issuer, ca_secret),
                 latent=True,
             )
             return
 
 
-def _authority_ends_first(snapshot: Snapshot, certificate: Ref, authority: Ref) -> Iterator[Finding]:
-    """cert-manager renews a certificate by its own end alone. An authority that has ended is reported as expired."""
-    end = table(snapshot.get(authority), "status").get("notAfter")
+def _check_ca_expiry(snapshot: Snapshot, certificate: Ref, ca_secret: Ref) -> Iterator[Finding]:
+    """Report a CA that expires before a certificate that it signed is renewed.
+
+    cert-manager schedules renewal from the leaf certificate's expiry alone. `CertificateExpired` covers a CA that has
+    already expired.
+    """
+    expiry = table(snapshot.get(ca_secret), "status").get("notAfter")
     renewal = table(snapshot.get(certificate), "status").get("renewalTime")
-    if end and renewal and end < renewal and -_MONTH_SECONDS < snapshot.age(end) <= 0:
+    if expiry and renewal and expiry < renewal and -_MONTH_SECONDS < snapshot.age(expiry) <= 0:
         message = (
-            f"its certificate expires at {end}, "
+            f"its certificate expires at {expiry}, "
             f"and {certificate}, which it has signed, is not renewed before {renewal}"
         )
-        yield Finding.of(AUTHORITY_ENDS_FIRST, authority, message, related=(certificate,), latent=True)
+        yield Finding.of(AUTHORITY_ENDS_FIRST, ca_secret, message, related=(certificate,), latent=True)
 
 
-def _stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Finding]:
-    """The kubelet never updates a file that is mounted by subPath."""
+def _check_stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Finding]:
+    """Report containers that still have an old certificate: the kubelet never updates subPath mounts."""
     for workload in dict.fromkeys(user for user, _ in snapshot.derived(References).to.get(secret, ())):
         for pod, item in snapshot.derived(Pods).alive(workload):
             started = {
@@ -197,7 +201,7 @@ def _stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Find
                 for status in tables(table(item, "status").get("containerStatuses"))
             }
             for container in tables(table(item, "spec").get("containers")):
-                files = _mounted_by_subpath(item, container, secret)
+                files = _list_subpath_mounts(item, container, secret)
                 if files and started.get(container["name"], issued) < issued:
                     yield Finding.of(
                         STALE_CERTIFICATE,
@@ -211,8 +215,8 @@ def _stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Find
                     )
 
 
-def _mounted_by_subpath(pod: JsonObject, container: JsonObject, secret: Ref) -> list[str]:
-    """Return the paths of the Secret's single files, but for ca.crt, which a renewal leaves as it is."""
+def _list_subpath_mounts(pod: JsonObject, container: JsonObject, secret: Ref) -> list[str]:
+    """Return the subPath mount paths of a Secret, except ca.crt, which a renewal does not change."""
     volumes = {
         volume["name"]
         for volume in tables(table(pod, "spec").get("volumes"))

@@ -1,6 +1,7 @@
-"""The custom resources that Flux applies, for a wait until each says that it is ready: no grace period applies.
+"""Read the readiness of the custom resources that Flux applies. No grace period applies.
 
-A Kustomization without `wait` is Ready whatever they report, and one with it does not repeat their message.
+A Kustomization without `wait` is Ready regardless of these resources, and one with `wait` does not repeat their error
+messages.
 """
 
 from __future__ import annotations
@@ -26,17 +27,18 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
 TERRAFORM = "infra.contrib.fluxcd.io"
-"""The group of tofu-controller. Its objects count also if no Kustomization has them."""
-_ELSEWHERE = (GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
-"""Endings of the groups that have scenarios of their own."""
-_TYPES = ("Ready", "Available")
+"""The API group of tofu-controller. Its objects are checked even if no Kustomization applies them."""
+_GROUPS_CHECKED_ELSEWHERE = (GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
+"""Suffixes of the API groups that have their own scenarios."""
+_READY_CONDITION_TYPES = ("Ready", "Available")
 
 
 @dataclass(frozen=True, slots=True)
 class Conditions:
-    """ready: the objects that are ready, as "Kind NAMESPACE/NAME". unready: the others that have such a condition.
+    """Custom resources grouped by readiness.
 
-    suspended: those whose controller is told to leave them alone, and which are neither.
+    ready: the ready objects, as "Kind NAMESPACE/NAME". unready: a finding for each other object with a readiness
+    condition. suspended: objects whose reconciliation is suspended.
     """
 
     ready: tuple[str, ...] = ()
@@ -51,16 +53,18 @@ class Conditions:
 
 
 def conditions(
-    api: Api, kustomizations: Collection[flux.Kustomization], without: tuple[str, ...] = _ELSEWHERE
+    api: Api,
+    kustomizations: Collection[flux.Kustomization],
+    without: tuple[str, ...] = _GROUPS_CHECKED_ELSEWHERE,
 ) -> Conditions:
     """Read the custom resources of these Kustomizations, with one request for each kind. Raises CannotObserve.
 
-    without: endings of the groups that are left out.
+    without: suffixes of the API groups to skip.
     """
-    applied = {key for one in kustomizations for key in one.objects}
+    applied = {key for kustomization in kustomizations for key in kustomization.objects}
     kinds = {key.partition(" ")[0] for key in applied}
     groups = {kind.partition(".")[2] for kind in kinds} | {TERRAFORM}
-    found: dict[str, Finding | None] = {}
+    finding_by_name: dict[str, Finding | None] = {}
     suspended: list[str] = []
     for group in sorted(groups & objects.versions(api).keys()):
         for kind in objects.kinds(api, group) if "." in group and not group.endswith(without) else ():
@@ -68,35 +72,42 @@ def conditions(
                 for item in api.list(
                     f"the {kind.plural}", f"{kind.group}/{kind.plural}", labelSelector=NOT_OURS
                 ):
-                    place = item["metadata"].get("namespace", ""), item["metadata"]["name"]
+                    namespaced_name = item["metadata"].get("namespace", ""), item["metadata"]["name"]
                     if group == TERRAFORM or (
-                        flux.object_key(kind.name, group, *place) in applied and _ready(item)
+                        flux.object_key(kind.name, group, *namespaced_name) in applied
+                        and _get_ready_condition(item)
                     ):
-                        name = flux.object_key(kind.name, "", *place)
+                        name = flux.object_key(kind.name, "", *namespaced_name)
                         if part(item, "spec").get("suspend") is True:
                             suspended.append(name)
                         else:
-                            found[name] = _finding(Ref(kind.name, *place), item)
-    ready = sorted(name for name, one in found.items() if one is None)
-    return Conditions(tuple(ready), tuple(sorted(filter(None, found.values()))), tuple(sorted(suspended)))
+                            finding_by_name[name] = _check_readiness(Ref(kind.name, *namespaced_name), item)
+    ready = sorted(name for name, finding in finding_by_name.items() if finding is None)
+    return Conditions(
+        tuple(ready), tuple(sorted(filter(None, finding_by_name.values()))), tuple(sorted(suspended))
+    )
 
 
-def _ready(item: JsonObject) -> JsonObject:
-    """Return the condition that says whether it works; nothing if it has none."""
-    return next(filter(None, (condition(item, name) for name in _TYPES)), dict[str, object]())
+def _get_ready_condition(item: JsonObject) -> JsonObject:
+    """Return the object's Ready or Available condition; empty if it has neither."""
+    return next(filter(None, (condition(item, name) for name in _READY_CONDITION_TYPES)), dict[str, object]())
 
 
-def _finding(subject: Ref, item: JsonObject) -> Finding | None:
-    ready = _ready(item)
+def _check_readiness(subject: Ref, item: JsonObject) -> Finding | None:
+    ready = _get_ready_condition(item)
     if not ready:
-        return Finding.of(NOT_RECONCILED, subject, "it has no condition Ready")
+        return Finding.of(NOT_RECONCILED, subject, "it has no Ready condition")
     if ready.get("status") == "True":
         return None
     # During each retry Ready is only "Progressing"; the condition of the step that failed stays.
-    failed = (one for one in parts(item, "status", "conditions") if "Fail" in str(one.get("reason")))
-    said = ready if ready.get("status") == "False" else next(failed, ready)
-    reason, message = str(said.get("reason") or ""), str(said.get("message", ""))
-    advice = "Correct what the message names; its controller's log has more."
+    failed = (
+        candidate
+        for candidate in parts(item, "status", "conditions")
+        if "Fail" in str(candidate.get("reason"))
+    )
+    failure = ready if ready.get("status") == "False" else next(failed, ready)
+    reason, message = str(failure.get("reason") or ""), str(failure.get("message", ""))
+    advice = "Fix the error in the message. The controller's log has details."
     return Finding.of(
         CONDITION_FAILED if reason else NOT_READY, subject, message, reason=reason, remediation=advice
     )

@@ -1,4 +1,4 @@
-"""What a proxy demands before it passes a request on, by annotations, Traefik's middlewares, filters and policies."""
+"""Read a proxy's access controls from annotations, Traefik middlewares, route filters and policies."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 Middlewares = Mapping[Ref, JsonObject]
-"""Traefik's middlewares with their specs, also those within a chain."""
+"""Traefik middlewares and their specs, including members of chains."""
 
 _LOGIN_ANNOTATIONS = ("auth-url", "auth-type", "auth-idp-oidc")
 _ADDRESS_ANNOTATIONS = ("whitelist-source-range", "allowlist-source-range", "allow-list")
@@ -32,16 +32,16 @@ _LOGIN_POLICIES = {
     "TrafficPolicy": ("oauth2", "basicAuth", "extAuth", "jwtAuth", "apiKeyAuth"),
 }
 _BOT_FILTER = re.compile(r"(?i)crowdsec|bouncer|anubis|geoblock|geoip")
-"""These are called as a login server is, and let an ordinary stranger in."""
+"""Bot filters are configured like authentication servers, but admit ordinary anonymous users."""
 
 
 @dataclass(frozen=True, slots=True)
 class Guard:
-    """A demand of the proxy.
+    """An access control that the proxy enforces.
 
     object: the policy, the Middleware, or the route that has the annotation or filter. setting: its field.
-    demands: a login or a token, a client address from a list, or a client certificate.
-    ranges: that list; empty if it is not known.
+    demands: a login or a token, a client address on an allowlist, or a client certificate.
+    ranges: the allowed CIDRs; empty if unknown.
     """
 
     object: Ref
@@ -53,27 +53,27 @@ class Guard:
         return f"{self.setting} of {self.object}"
 
 
-def _ranges(written: Iterable[object]) -> tuple[str, ...]:
+def _parse_cidrs(cidrs: Iterable[object]) -> tuple[str, ...]:
     try:
-        return tuple(str(ip_network(str(text).strip(), strict=False)) for text in written)
+        return tuple(str(ip_network(str(text).strip(), strict=False)) for text in cidrs)
     except ValueError:
         return ()
 
 
 def of_annotations(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
-    """Yield the guards in the annotations of an Ingress, as ingress-nginx, HAProxy and AWS spell them."""
+    """Yield the access controls in an Ingress's ingress-nginx, HAProxy or AWS annotations."""
     for key, value in annotations.items():
         name = key.rpartition("/")[2]
         if name in _LOGIN_ANNOTATIONS and value not in ("", "none") and not _BOT_FILTER.search(str(value)):
             yield Guard(ingress, name)
         elif name in _ADDRESS_ANNOTATIONS:
-            yield Guard(ingress, name, "address", _ranges(str(value).split(",")))
+            yield Guard(ingress, name, "address", _parse_cidrs(str(value).split(",")))
         elif name == "auth-tls-secret":
             yield Guard(ingress, name, "certificate")
 
 
 def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
-    """Return those in the annotation of an Ingress."""
+    """Return the Traefik middlewares listed in an Ingress's annotation."""
     if not snapshot.of("Middleware"):
         return {}
     annotation = table(snapshot.get(ingress), "metadata", "annotations").get(
@@ -83,53 +83,53 @@ def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
 
 
 def middlewares_of_filters(snapshot: Snapshot, route: Ref, filters: Iterable[JsonObject]) -> Middlewares:
-    """Return those in the filters of a rule of an HTTPRoute."""
+    """Return the Traefik middlewares referenced by the filters of an HTTPRoute rule."""
     extensions = (table(entry, "extensionRef") for entry in filters)
-    named = [extension for extension in extensions if extension.get("kind") == "Middleware"]
-    return middlewares_named(snapshot, route.namespace, named)
+    named_reference = [extension for extension in extensions if extension.get("kind") == "Middleware"]
+    return middlewares_named(snapshot, route.namespace, named_reference)
 
 
 def middlewares_named(snapshot: Snapshot, namespace: str, references: Iterable[JsonObject]) -> Middlewares:
-    """Return those that exist, of references by name and namespace or as NAMESPACE-NAME@kubernetescrd."""
-    found: dict[Ref, JsonObject] = {}
+    """Resolve references (name and namespace, or NAMESPACE-NAME@kubernetescrd) to existing middlewares."""
+    resolved: dict[Ref, JsonObject] = {}
     pending = [(namespace, reference) for reference in references]
     while pending:
-        within, reference = pending.pop(0)
+        default_namespace, reference = pending.pop(0)
         name = str(reference.get("name"))
-        plain = Ref("Middleware", str(reference.get("namespace") or within), name)
-        middleware = snapshot.derived(_by_qualified_name).get(name, plain)
-        if middleware in snapshot.objects and middleware not in found:
-            found[middleware] = spec = table(snapshot.get(middleware), "spec")
+        plain = Ref("Middleware", str(reference.get("namespace") or default_namespace), name)
+        middleware = snapshot.derived(_index_by_qualified_name).get(name, plain)
+        if middleware in snapshot.objects and middleware not in resolved:
+            resolved[middleware] = spec = table(snapshot.get(middleware), "spec")
             pending += (
                 (middleware.namespace, link) for link in tables(table(spec, "chain").get("middlewares"))
             )
-    return found
+    return resolved
 
 
-def _by_qualified_name(snapshot: Snapshot) -> Mapping[str, Ref]:
+def _index_by_qualified_name(snapshot: Snapshot) -> Mapping[str, Ref]:
     return {f"{ref.namespace}-{ref.name}@kubernetescrd": ref for ref in snapshot.of("Middleware")}
 
 
 def of_middlewares(middlewares: Middlewares) -> Iterator[Guard]:
-    """Yield the guards among middlewares."""
+    """Yield the access controls that Traefik middlewares enforce."""
     for middleware, spec in middlewares.items():
         if not _BOT_FILTER.search(f"{middleware.name} {table(spec, 'forwardAuth').get('address')}"):
             yield from (Guard(middleware, field) for field in _LOGIN_MIDDLEWARES if field in spec)
         yield from (Guard(middleware, name) for name in table(spec, "plugin") if _LOGIN_PLUGIN.search(name))
         yield from (
-            Guard(middleware, field, "address", _ranges(table(spec, field).get("sourceRange") or ()))
+            Guard(middleware, field, "address", _parse_cidrs(table(spec, field).get("sourceRange") or ()))
             for field in _ADDRESS_MIDDLEWARES
             if field in spec
         )
 
 
 def change_paths(middlewares: Middlewares) -> bool:
-    """Whether one of these gives the backend another path."""
+    """Whether any of the middlewares rewrites the request path."""
     return any(_PATH_MIDDLEWARES & spec.keys() for spec in middlewares.values())
 
 
 def of_filters(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Guard]:
-    """Yield the guards among the filters of Gateway API itself, and NGINX Gateway Fabric's."""
+    """Yield the access controls in Gateway API and NGINX Gateway Fabric filters."""
     for entry in filters:
         if entry.get("type") == "ExternalAuth" and not _BOT_FILTER.search(str(entry)):
             yield Guard(route, "the filter ExternalAuth")
@@ -140,16 +140,16 @@ def of_filters(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Guard]:
 
 
 def of_policies(snapshot: Snapshot, route: Ref, rule: str, listener: Listener | None) -> Iterator[Guard]:
-    """Yield the guards of the policies for a rule of a route at one listener.
+    """Yield the access controls that policies apply to a route rule on one listener.
 
     The most specific policy replaces the others, unless it merges with them: rule, route, listener, Gateway.
     """
-    above = [(listener.gateway, listener.name), (listener.gateway, "")] if listener else []
+    gateway_targets = [(listener.gateway, listener.name), (listener.gateway, "")] if listener else []
     for kind in filter(snapshot.of, _LOGIN_POLICIES):
-        yield from _most_specific(snapshot, kind, [(route, rule), (route, ""), *above])
+        yield from _read_most_specific_guards(snapshot, kind, [(route, rule), (route, ""), *gateway_targets])
 
 
-def _most_specific(
+def _read_most_specific_guards(
     snapshot: Snapshot, kind: str, targets: Sequence[tuple[Ref | None, str]]
 ) -> Iterator[Guard]:
     for target, section in dict.fromkeys(targets):
@@ -159,7 +159,7 @@ def _most_specific(
             if target and _is_attached(snapshot, policy, target, section)
         }
         for policy, spec in policies.items():
-            yield from _of_policy(policy, spec)
+            yield from _parse_policy(policy, spec)
         if policies and not any(spec.get("mergeType") for spec in policies.values()):
             return
 
@@ -167,10 +167,14 @@ def _most_specific(
 def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> bool:
     spec = table(snapshot.get(policy), "spec")
     by_name = any(
-        Ref(str(named.get("kind")), str(named.get("namespace") or policy.namespace), str(named.get("name")))
+        Ref(
+            str(named_reference.get("kind")),
+            str(named_reference.get("namespace") or policy.namespace),
+            str(named_reference.get("name")),
+        )
         == target
-        and (named.get("sectionName") or "") == section
-        for named in tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
+        and (named_reference.get("sectionName") or "") == section
+        for named_reference in tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
     )
     selectable = not section and policy.namespace == target.namespace
     return by_name or any(
@@ -179,7 +183,7 @@ def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> 
     )
 
 
-def _of_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:
+def _parse_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:
     for field in _LOGIN_POLICIES[policy.kind]:
         setting = table(spec, field)
         is_off = setting.get("optional") or "disable" in setting
@@ -187,6 +191,6 @@ def _of_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:
             yield Guard(policy, field)
     authorization = table(spec, "authorization")
     principals = (table(rule, "principal") for rule in tables(authorization.get("rules")))
-    written = [text for principal in principals for text in principal.get("clientCIDRs") or ()]
-    if written and authorization.get("defaultAction") != "Allow":
-        yield Guard(policy, "authorization", "address", _ranges(written))
+    cidrs = [text for principal in principals for text in principal.get("clientCIDRs") or ()]
+    if cidrs and authorization.get("defaultAction") != "Allow":
+        yield Guard(policy, "authorization", "address", _parse_cidrs(cidrs))

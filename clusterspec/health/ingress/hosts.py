@@ -40,12 +40,12 @@ class Path:
         route: the Ingress or route.
         value: the path as written; "/" if the rule names none.
         match: how a request's path is compared with it.
-        protocol: "tls" if the proxy passes the connection on unopened.
-        backends: empty if the proxy itself answers, or the backend is no Service.
-        listeners: those that accept the route for this host; empty if none does.
-        guards: what the proxy demands before it passes a request on.
-        middlewares: Traefik's, also those within a chain.
-        conditional: it also asks for a header, a method, a query or a client address.
+        protocol: "tls" for TLS passthrough.
+        backends: empty if the proxy itself responds, or the backend is not a Service.
+        listeners: the listeners that accept the route for this host; empty if none does.
+        guards: the access controls that the proxy enforces.
+        middlewares: the Traefik middlewares, including members of chains.
+        conditional: the rule also matches on a header, a method, a query or a client address.
         redirects: the proxy answers with a redirect.
         rewrites: the backend may get another path than the one requested.
 
@@ -65,7 +65,7 @@ class Path:
 
     @property
     def logins(self) -> tuple[Guard, ...]:
-        """The guards that ask for a login."""
+        """The access controls that require a login."""
         return tuple(guard for guard in self.guards if guard.demands == "login")
 
     @property
@@ -79,11 +79,11 @@ class Path:
         return next((path for path in (literal, f"{literal}a", f"{literal}/") if self.matches(path)), "")
 
     def matches(self, path: str) -> bool:
-        """Whether the path of a request matches it."""
+        """Whether a request path matches this rule."""
         if self.match == "pattern":
             try:
                 return path.startswith("/") and re.match(self.value, path) is not None
-            except (re.error, FutureWarning):  # Go's syntax has more
+            except (re.error, FutureWarning):  # Go accepts patterns that Python rejects
                 return False
         if self.match == "exact":
             return path == self.value
@@ -99,42 +99,42 @@ class PublishedHost:
 
     @property
     def is_wildcard(self) -> bool:
-        """Whether it stands for many names."""
+        """Whether the hostname is a wildcard."""
         return self.name.startswith("*")
 
     @property
     def routes(self) -> tuple[Ref, ...]:
-        """The Ingresses and routes that name it."""
+        """The Ingresses and routes for this host."""
         return tuple(dict.fromkeys(path.route for path in self.paths))
 
     @property
     def listeners(self) -> tuple[Listener, ...]:
-        """Where its requests enter the cluster."""
+        """The listeners that receive this host's requests."""
         return tuple(dict.fromkeys(listener for path in self.paths for listener in path.listeners))
 
     @property
     def gateways(self) -> tuple[Ref, ...]:
-        """Its Gateways and IngressClasses."""
+        """The Gateways and IngressClasses that serve this host."""
         return tuple(dict.fromkeys(listener.gateway for listener in self.listeners if listener.gateway))
 
     @property
     def addresses(self) -> tuple[str, ...]:
-        """The addresses, or host names, of its load balancers. Its name may resolve to a proxy in front of them."""
+        """The IP addresses or hostnames of the load balancers. DNS may point to a proxy in front of them."""
         return tuple(dict.fromkeys(address for listener in self.listeners for address in listener.addresses))
 
     @property
     def services(self) -> tuple[Ref, ...]:
-        """The Services behind it."""
+        """The backend Services of this host."""
         return tuple(dict.fromkeys(backend.service for path in self.paths for backend in path.backends))
 
     @property
     def tls(self) -> bool:
-        """Whether the cluster declares TLS for it. A default certificate or a proxy in front may give it TLS anyway."""
+        """Whether TLS is configured for this host. A default certificate or outer proxy may provide it anyway."""
         return any(listener.tls for listener in self.listeners)
 
     @property
     def protected(self) -> tuple[Path, ...]:
-        """The paths at which the proxy asks for a login."""
+        """The paths on which the proxy requires a login."""
         return tuple(path for path in self.paths if path.logins)
 
     @property
@@ -144,10 +144,10 @@ class PublishedHost:
 
     @property
     def served(self) -> tuple[Path, ...]:
-        """The paths that a visitor gets: those of listeners with TLS if there are any, since HTTP leads there."""
+        """The paths that visitors reach: the TLS listeners' paths if there are any, as HTTP redirects there."""
         secure = tuple(path for path in self.paths if any(listener.tls for listener in path.listeners))
-        of_ingresses = tuple(path for path in self.paths if path.route.kind == "Ingress")
-        return tuple(dict.fromkeys((*secure, *of_ingresses))) if secure else self.paths
+        ingress_paths = tuple(path for path in self.paths if path.route.kind == "Ingress")
+        return tuple(dict.fromkeys((*secure, *ingress_paths))) if secure else self.paths
 
     def path_for(self, requested: str) -> Path | None:
         """Return the rule that gets a plain GET: an exact match, else the longest."""
@@ -156,12 +156,12 @@ class PublishedHost:
 
 
 def published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
-    """Return the hosts by name, sorted, without those of scenarios and of ACME challenges."""
-    return snapshot.derived(_published_hosts)
+    """Return the hosts sorted by name, excluding routes created by scenarios and ACME challenges."""
+    return snapshot.derived(_index_hosts)
 
 
 def of_objects(items: Iterable[JsonObject]) -> Mapping[str, PublishedHost]:
-    """As `published_hosts`, for listed or rendered objects, each with its "kind"."""
+    """Return the hosts published by listed or rendered objects. Each object must have a "kind"."""
     return published_hosts(Snapshot(items, datetime.now(UTC), {}))
 
 
@@ -174,15 +174,19 @@ def host_named(hosts: Mapping[str, PublishedHost], name: str) -> PublishedHost |
 def paths_of(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
     """Yield each host of one route with each of its paths."""
     if route.kind == "Ingress":
-        return _of_ingress(snapshot, route)
-    return _of_traefik(snapshot, route) if route.kind == "IngressRoute" else _of_gateway_api(snapshot, route)
+        return _list_ingress_paths(snapshot, route)
+    return (
+        _list_traefik_paths(snapshot, route)
+        if route.kind == "IngressRoute"
+        else _list_gateway_api_paths(snapshot, route)
+    )
 
 
-def _published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
+def _index_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
     by_host = defaultdict[str, list[Path]](list)
     for route, item in sorted(entry for kind in ROUTE_KINDS for entry in snapshot.of(kind).items()):
-        is_leaving = "deletionTimestamp" in table(item, "metadata")
-        if is_leaving or _ACME_SOLVER_LABEL in labels(item) or is_scratch(snapshot, route):
+        is_terminating = "deletionTimestamp" in table(item, "metadata")
+        if is_terminating or _ACME_SOLVER_LABEL in labels(item) or is_scratch(snapshot, route):
             continue
         for host, path in paths_of(snapshot, route):
             if _HOST_NAME.fullmatch(name := host.lower().rstrip(".")):
@@ -190,7 +194,7 @@ def _published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
     return {name: PublishedHost(name, tuple(dict.fromkeys(by_host[name]))) for name in sorted(by_host)}
 
 
-def _of_ingress(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
+def _list_ingress_paths(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
     item = snapshot.get(ingress)
     annotations = table(item, "metadata", "annotations")
     rewrites = f"{_NGINX}rewrite-target" in annotations
@@ -217,13 +221,16 @@ def _of_ingress(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
             guards=guards,
             middlewares=tuple(middlewares),
             conditional=annotations.get(f"{_NGINX}canary") == "true",
-            redirects=any(f"{_NGINX}{how}-redirect" in annotations for how in ("permanent", "temporal")),
+            redirects=any(
+                f"{_NGINX}{redirect_type}-redirect" in annotations
+                for redirect_type in ("permanent", "temporal")
+            ),
             rewrites=rewrites or authentication.change_paths(middlewares),
         )
         yield entry.host, path
 
 
-def _of_gateway_api(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
+def _list_gateway_api_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
     for host, accepting in listeners.of_route(snapshot, route).items():
         for rule in routes.gateway_rules(snapshot.get(route)):
             # A policy may be attached to only one of the listeners.
@@ -231,12 +238,15 @@ def _of_gateway_api(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]
             for listener in accepting or [None]:
                 guards = authentication.of_policies(snapshot, route, rule.name, listener)
                 by_guards[tuple(guards)] += filter(None, [listener])
-            for path in _of_rule(snapshot, route, rule):
-                for guards, alike in by_guards.items():
-                    yield host, replace(path, listeners=tuple(alike), guards=(*path.guards, *guards))
+            for path in _list_rule_paths(snapshot, route, rule):
+                for guards, grouped_listeners in by_guards.items():
+                    yield (
+                        host,
+                        replace(path, listeners=tuple(grouped_listeners), guards=(*path.guards, *guards)),
+                    )
 
 
-def _of_rule(snapshot: Snapshot, route: Ref, rule: RouteRule) -> Iterator[Path]:
+def _list_rule_paths(snapshot: Snapshot, route: Ref, rule: RouteRule) -> Iterator[Path]:
     types = {entry.get("type") for entry in rule.filters}
     middlewares = authentication.middlewares_of_filters(snapshot, route, rule.filters)
     for match in rule.matches:
@@ -257,7 +267,7 @@ def _of_rule(snapshot: Snapshot, route: Ref, rule: RouteRule) -> Iterator[Path]:
         )
 
 
-def _of_traefik(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
+def _list_traefik_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
     listener = listeners.of_ingress_route(snapshot, route)
     for rule in routes.ingress_route_rules(snapshot.get(route)):
         middlewares = authentication.middlewares_named(snapshot, route.namespace, rule.filters)

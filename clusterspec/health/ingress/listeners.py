@@ -1,4 +1,4 @@
-"""Where the requests for a route enter the cluster: a listener of a Gateway, or an ingress controller."""
+"""Find where a route's requests enter the cluster: a Gateway listener or an ingress controller."""
 
 from __future__ import annotations
 
@@ -25,16 +25,16 @@ _PROTOCOLS = {"HTTPRoute": ("HTTP", "HTTPS"), "GRPCRoute": ("HTTP", "HTTPS"), "T
 
 @dataclass(frozen=True, slots=True)
 class Listener:
-    """A listener of a Gateway, or what an ingress controller has in its place.
+    """A Gateway listener, or its equivalent for an ingress controller.
 
     Attributes:
         gateway: the Gateway or IngressClass; None if an Ingress or IngressRoute has no class.
-        name: of a Gateway's listener.
-        tls: it is declared to speak TLS for the host.
-        port: at which its load balancer offers it.
-        addresses: of its load balancer, or their host names.
-        internal: its name, that of its class or an annotation says that it is for the private network.
-        public: likewise, for the internet.
+        name: the name of the Gateway listener.
+        tls: whether TLS is configured for the host.
+        port: the port that the load balancer exposes.
+        addresses: the IP addresses or hostnames of the load balancer.
+        internal: whether a name, class or annotation marks the listener as private.
+        public: whether a name or class marks the listener as internet-facing.
         certificate: the first Secret that a Gateway's listener or an IngressRoute names.
 
     """
@@ -54,7 +54,7 @@ class Listener:
 
 
 def of_ingress(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
-    """Return the controller of an Ingress, as it serves one of its hosts."""
+    """Return the listener that serves one host of an Ingress."""
     item = snapshot.get(ingress)
     annotations = table(item, "metadata", "annotations")
     tls = annotations.get(f"{_TRAEFIK}tls") == "true" or any(
@@ -62,28 +62,35 @@ def of_ingress(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
     )
     services = (snapshot.get(service) for service in entrances(snapshot, ingress))
     addresses = published(item) or [address for service in services for address in published(service)]
-    return _of_controller(snapshot, item, addresses, tls=tls)
+    return _build_controller_listener(snapshot, item, addresses, tls=tls)
 
 
 def of_ingress_route(snapshot: Snapshot, route: Ref) -> Listener:
-    """Return Traefik as it serves an IngressRoute, which has no status: with an address if there is one Traefik."""
+    """Return the Traefik listener of an IngressRoute.
+
+    An IngressRoute has no status, so the address is known only if the cluster has exactly one Traefik.
+    """
     item = snapshot.get(route)
-    found = {
+    traefik_addresses = {
         tuple(published(service))
         for service in snapshot.of("Service").values()
         if labels(service).get("app.kubernetes.io/name") == "traefik" and published(service)
     }
-    addresses = found.pop() if len(found) == 1 else ()
+    addresses = traefik_addresses.pop() if len(traefik_addresses) == 1 else ()
     tls = routes.tls(item)
-    listener = _of_controller(snapshot, item, addresses, tls=bool(tls))
+    listener = _build_controller_listener(snapshot, item, addresses, tls=bool(tls))
     secret = tls[0].secret if tls else ""
     return replace(listener, certificate=Ref("Secret", route.namespace, secret) if secret else None)
 
 
-def _of_controller(snapshot: Snapshot, item: JsonObject, addresses: Iterable[str], *, tls: bool) -> Listener:
+def _build_controller_listener(
+    snapshot: Snapshot, item: JsonObject, addresses: Iterable[str], *, tls: bool
+) -> Listener:
     annotations = table(item, "metadata", "annotations")
     defaults = (
-        ref.name for ref, found in snapshot.of("IngressClass").items() if routes.is_default_class(found)
+        ref.name
+        for ref, ingress_class in snapshot.of("IngressClass").items()
+        if routes.is_default_class(ingress_class)
     )
     name = routes.class_name(item) or next(defaults, "")
     return Listener(
@@ -97,7 +104,10 @@ def _of_controller(snapshot: Snapshot, item: JsonObject, addresses: Iterable[str
 
 
 def _is_internal(names: Iterable[str], annotations: JsonObject) -> bool:
-    """The most specific name decides. The clouds' annotations end in "scheme: internal" or "internal: true"."""
+    """Whether names or annotations mark a listener as private.
+
+    The most specific name wins. Cloud annotations end in "scheme: internal" or "internal: true".
+    """
     for name in names:
         if _PUBLIC_NAME.search(name) or _INTERNAL_NAME.search(name):
             return not _PUBLIC_NAME.search(name)
@@ -109,36 +119,47 @@ def _is_internal(names: Iterable[str], annotations: JsonObject) -> bool:
 
 
 def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...]]:
-    """Return the hosts of a route of Gateway API, each with the listeners that accept it.
+    """Return the hosts of a Gateway API route, each with the listeners that accept it (possibly none).
 
-    A route without host names has those of its listeners. A host that no listener accepts has none.
+    A route without hostnames inherits them from its listeners.
     """
     item = snapshot.get(route)
-    named = routes.hosts(item)
+    hostnames = routes.hosts(item)
     by_host = defaultdict[str, list[Listener]](list)
-    taken = set[str]()
+    accepted_names = set[str]()
     for parent, reference in parents(route, item):
         for declared in routes.declared_listeners(snapshot.get(parent)):
             if not is_named_by(reference, declared) or refusal(snapshot, route, parent, declared):
                 continue
-            own = str(declared.get("hostname") or "")
-            for name in named or [""]:
-                if host := name if includes(own, name) else own if includes(name, own) else "":
-                    by_host[host].append(_listener(snapshot, parent, declared))
-                    taken.add(name)
-    unaccepted = [name for name in named if name not in taken] if any(parents(route, item)) else []
-    return {**dict.fromkeys(unaccepted, ()), **{host: tuple(found) for host, found in by_host.items()}}
+            listener_hostname = str(declared.get("hostname") or "")
+            for name in hostnames or [""]:
+                if (
+                    host := name
+                    if includes(listener_hostname, name)
+                    else listener_hostname
+                    if includes(name, listener_hostname)
+                    else ""
+                ):
+                    by_host[host].append(_build_gateway_listener(snapshot, parent, declared))
+                    accepted_names.add(name)
+    unaccepted = (
+        [name for name in hostnames if name not in accepted_names] if any(parents(route, item)) else []
+    )
+    return {
+        **dict.fromkeys(unaccepted, ()),
+        **{host: tuple(accepting) for host, accepting in by_host.items()},
+    }
 
 
 def refusal(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:
-    """Return why a listener takes no route of this kind or namespace; "" if it does."""
+    """Return why a listener rejects the route's kind or namespace; "" if it accepts the route."""
     allowed = table(declared, "allowedRoutes")
     kinds = [entry.get("kind") for entry in tables(allowed.get("kinds"))]
     if declared.get("protocol") not in _PROTOCOLS.get(route.kind, ()) or (kinds and route.kind not in kinds):
-        return f"takes no {route.kind}"
+        return f"accepts no {route.kind}"
     source = table(allowed, "namespaces").get("from") or "Same"
     if source == "Same" and route.namespace != parent.namespace:
-        return f"takes only routes of the namespace {parent.namespace}"
+        return f"only accepts routes from namespace {parent.namespace}"
     namespace = snapshot.get(Ref("Namespace", "", route.namespace))
     own_labels = {"kubernetes.io/metadata.name": route.namespace, **labels(namespace)}
     if (
@@ -150,10 +171,12 @@ def refusal(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -
     return ""
 
 
-def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener:
+def _build_gateway_listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener:
     gateway = parent
-    if above := table(snapshot.get(parent), "spec", "parentRef"):
-        gateway = Ref("Gateway", str(above.get("namespace") or parent.namespace), str(above.get("name")))
+    if parent_ref := table(snapshot.get(parent), "spec", "parentRef"):
+        gateway = Ref(
+            "Gateway", str(parent_ref.get("namespace") or parent.namespace), str(parent_ref.get("name"))
+        )
     item = snapshot.get(gateway)
     spec = table(item, "spec")
     name, port = str(declared.get("name") or ""), declared.get("port")
@@ -165,7 +188,7 @@ def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener
         gateway,
         name,
         tls=declared.get("protocol") != "HTTP",
-        port=_offered_port(snapshot, addresses, port if isinstance(port, int) else 0),
+        port=_find_exposed_port(snapshot, addresses, port if isinstance(port, int) else 0),
         addresses=tuple(addresses),
         internal=internal,
         public=not internal and any(map(_PUBLIC_NAME.search, names)),
@@ -173,15 +196,15 @@ def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener
     )
 
 
-def _offered_port(snapshot: Snapshot, addresses: Iterable[str], port: int) -> int:
-    """Traefik's listeners have the ports of its container, such as 8443, which its Service offers as others."""
+def _find_exposed_port(snapshot: Snapshot, addresses: Iterable[str], port: int) -> int:
+    """Return the Service port for a listener port. Traefik's listeners use container ports such as 8443."""
     if port in {HTTP_PORT, HTTPS_PORT}:
         return port
-    by_address = snapshot.derived(_offered_ports)
+    by_address = snapshot.derived(_index_exposed_ports)
     return next((by_address[address, port] for address in addresses if (address, port) in by_address), port)
 
 
-def _offered_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], int]:
+def _index_exposed_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], int]:
     """Return the ports of the load balancers, by their address and the port of the container."""
     offered: dict[tuple[str, int | str], int] = {}
     for service, item in snapshot.of("Service").items():

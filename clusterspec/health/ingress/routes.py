@@ -1,4 +1,4 @@
-"""Which Ingresses and routes serve a host, and by which Service their controller is reached."""
+"""Find the Ingresses and routes that serve a host, and the Service of their controller."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from clusterspec.kube.routes import (
 
 HOST_NOT_ROUTED = Rule(
     "NoRoute",
-    summary="No Ingress and no route names a host that has failed, while they name its neighbours.",
+    summary="A failing host has no Ingress or route, although other hosts in its domain do.",
     remediation="Add a rule for this host.",
     failing="`wiki.example.org` answers 404, and only `shop.example.org` has an Ingress.",
     harmless="A host of another domain fails, which the cluster does not serve.",
@@ -37,7 +37,7 @@ _CHART_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/instance")
 
 
 def routes(snapshot: Snapshot, host: str) -> list[Ref]:
-    """Return the Ingresses and routes of a host; those with a wildcard only if none names it."""
+    """Return the Ingresses and routes for a host, falling back to wildcard routes."""
     by_host = snapshot.derived(_routes_by_host)
     return list(by_host.get(host) or by_host.get(f"*.{host.partition('.')[2]}", ()))
 
@@ -45,13 +45,13 @@ def routes(snapshot: Snapshot, host: str) -> list[Ref]:
 def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     by_host = defaultdict[str, list[Ref]](list)
     for route, item in (entry for kind in ROUTES for entry in snapshot.of(kind).items()):
-        for host in dict.fromkeys(hosts(item) or _of_listeners(snapshot, route, item)):
+        for host in dict.fromkeys(hosts(item) or _list_inherited_hostnames(snapshot, route, item)):
             by_host[host].append(route)
     return by_host
 
 
-def _of_listeners(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
-    """A route of Gateway API without host names has those of its listeners. One that only redirects serves none."""
+def _list_inherited_hostnames(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
+    """Yield the hostnames that a Gateway API route inherits from listeners; none if it only redirects."""
     serves = any(rule.forwards for rule in gateway_rules(item))
     for parent, reference in parents(route, item) if serves else ():
         for listener in declared_listeners(snapshot.get(parent)):
@@ -60,16 +60,20 @@ def _of_listeners(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[
 
 
 def entrances(snapshot: Snapshot, route: Ref) -> list[Ref]:
-    """Return the Service of a route's controller: that with its address, or else with the labels of its class."""
+    """Return the Services of a route's controller, matched by address or else by IngressClass labels."""
     item = snapshot.get(route)
     exposed = snapshot.derived(_exposed_web_services)
     if same_address := [
         service for service in exposed if {*published(exposed[service])} & {*published(item)}
     ]:
         return same_address
-    of_class = labels(snapshot.get(Ref("IngressClass", "", declared_class(item))))
-    wanted = {key: of_class[key] for key in _CHART_LABELS if key in of_class}
-    return [service for service in exposed if wanted and wanted.items() <= labels(exposed[service]).items()]
+    class_labels = labels(snapshot.get(Ref("IngressClass", "", declared_class(item))))
+    chart_labels = {key: class_labels[key] for key in _CHART_LABELS if key in class_labels}
+    return [
+        service
+        for service in exposed
+        if chart_labels and chart_labels.items() <= labels(exposed[service]).items()
+    ]
 
 
 def _exposed_web_services(snapshot: Snapshot) -> Mapping[Ref, JsonObject]:

@@ -1,4 +1,4 @@
-"""The outer address of a Service: none is given, or MetalLB has given one that no node announces."""
+"""Find Services without an external address, or with a MetalLB address that no node announces."""
 
 from __future__ import annotations
 
@@ -19,17 +19,17 @@ from clusterspec.text import listed
 
 NO_ADDRESS = Rule(
     "NoAddress",
-    summary="A Service of the type LoadBalancer has no address.",
-    remediation="Free or add an address in the pool, or mend the load balancer's controller.",
-    failing="It has had none for ten minutes.",
-    harmless="It was created five seconds ago.",
+    summary="A LoadBalancer Service has no external address.",
+    remediation="Free or add an address in the pool, or fix the load balancer's controller.",
+    failing="The Service has had no address for ten minutes.",
+    harmless="The Service was created five seconds ago.",
     check="services",
     grace=60,
     needs=("Service",),
 )
 NOT_A_LOAD_BALANCER = Rule(
     "NotALoadBalancer",
-    summary="An annotation of a Service asks for an address, but its type is ClusterIP.",
+    summary="A Service has an annotation that requests a load balancer address, but its type is ClusterIP.",
     remediation="Set its type to LoadBalancer, or remove the annotation.",
     failing="The only Service of a namespace has `metallb.io/loadBalancerIPs` and no type.",
     harmless="A chart has given the annotation to all its Services, and one is a LoadBalancer.",
@@ -42,42 +42,44 @@ NOT_ADVERTISED = Rule(
     summary="MetalLB has given a Service an address that no node announces.",
     remediation="Add the pool to an advertisement.",
     failing="The only L2Advertisement names another pool.",
-    harmless="It names no pool, and so holds for all.",
+    harmless="The L2Advertisement lists no pools, so it applies to all of them.",
     check="services",
     needs=("Service", "IPAddressPool", "L2Advertisement"),
 )
 
 _ADVERTISEMENTS = ("L2Advertisement", "BGPAdvertisement")
 # metallb.universe.tf/address-pool, metallb.io/loadBalancerIPs, lbipam.cilium.io/ips
-_ASKS_FOR_ADDRESS = re.compile(r"metallb\.[a-z.]+/(?:address-pool|loadBalancerIPs)|lbipam\.cilium\.io/ips")
+_ADDRESS_ANNOTATION = re.compile(r"metallb\.[a-z.]+/(?:address-pool|loadBalancerIPs)|lbipam\.cilium\.io/ips")
 
 
 def of_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
-    """Yield what is wrong with the outer address of a Service. pods: those that it selects."""
+    """Yield findings about a Service's external address. `pods` are the pods that the Service selects."""
     item = snapshot.get(ref)
     spec = part(item, "spec")
     if published(item):
         yield from unannounced(snapshot, ref, pods)
     elif spec.get("type") == "LoadBalancer" and not spec.get("externalIPs"):
-        yield _without_address(snapshot, ref)
+        yield _build_no_address_finding(snapshot, ref)
     if spec.get("type", "ClusterIP") == "ClusterIP":
-        yield from _not_a_balancer(snapshot, ref)
+        yield from _check_service_type(snapshot, ref)
 
 
-def _without_address(snapshot: Snapshot, ref: Ref) -> Finding:
+def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
     item = snapshot.get(ref)
-    refusals = [said for said in conditions(item) if said.get("status") == "False" and said.get("message")]
+    refusals = [
+        failure for failure in conditions(item) if failure.get("status") == "False" and failure.get("message")
+    ]
     events, empty_pools, balancers = (
         snapshot.events(ref)[:1],
-        _empty_pools(snapshot, ref),
-        _balancers(snapshot, ref),
+        _find_exhausted_pools(snapshot, ref),
+        _find_balancer_workloads(snapshot, ref),
     )
     message, remediation = "no load balancer has given it an address", NO_ADDRESS.remediation
     if empty_pools:
         message += f", and no free address is left in {listed([*map(str, empty_pools)])}"
     if balancers:
         message += f"; it gets one when a pod of {balancers[0]} is ready"
-        remediation = f"Find out why that has no ready pod: `{balancers[0].kubectl('describe')}`"
+        remediation = f"Find out why the load balancer has no ready pod: `{balancers[0].kubectl('describe')}`"
     elif refusals:
         remediation = "Read its status and Events: `kubectl describe`"
     explained = bool(refusals or events)
@@ -87,8 +89,8 @@ def _without_address(snapshot: Snapshot, ref: Ref) -> Finding:
     return Finding.of(
         NO_ADDRESS,
         ref,
-        ": ".join((message, *(line(said.get("message")) for said in refusals[:1] or events))),
-        *(of_condition(ref, said) for said in refusals),
+        ": ".join((message, *(line(failure.get("message")) for failure in refusals[:1] or events))),
+        *(of_condition(ref, failure) for failure in refusals),
         *(of_event(ref, event) for event in events),
         remediation=remediation,
         because=balancers or controllers,
@@ -97,8 +99,8 @@ def _without_address(snapshot: Snapshot, ref: Ref) -> Finding:
     )
 
 
-def _balancers(snapshot: Snapshot, service: Ref) -> list[Ref]:
-    """Return the workloads that an operator has made as the load balancer of this one Service, as k3s does."""
+def _find_balancer_workloads(snapshot: Snapshot, service: Ref) -> list[Ref]:
+    """Return the workloads that an operator created as this Service's load balancer, as k3s does."""
     return [
         ref
         for kind in ("DaemonSet", "Deployment", "StatefulSet")
@@ -108,15 +110,15 @@ def _balancers(snapshot: Snapshot, service: Ref) -> list[Ref]:
     ]
 
 
-def _annotation(item: JsonObject, name: str) -> str | None:
-    """MetalLB has used two prefixes."""
+def _get_annotation(item: JsonObject, name: str) -> str | None:
+    """Return an annotation regardless of its prefix, because MetalLB has used two prefixes."""
     annotations = part(item, "metadata", "annotations")
     return next((value for key, value in annotations.items() if key.endswith(f"/{name}")), None)
 
 
-def _empty_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
-    """Return the pools of MetalLB that may serve a Service, if all say that they are used up."""
-    name = _annotation(snapshot.get(service), "address-pool")
+def _find_exhausted_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
+    """Return the MetalLB pools available to a Service, if all of them are exhausted."""
+    name = _get_annotation(snapshot.get(service), "address-pool")
     statuses = {
         ref: part(pool, "status")
         for ref, pool in snapshot.of("IPAddressPool").items()
@@ -128,52 +130,56 @@ def _empty_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
     return [*statuses] if all(used_up) else []
 
 
-def _not_a_balancer(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    asking = [
-        key for key in part(snapshot.get(ref), "metadata", "annotations") if _ASKS_FOR_ADDRESS.fullmatch(key)
+def _check_service_type(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    address_annotations = [
+        key
+        for key in part(snapshot.get(ref), "metadata", "annotations")
+        if _ADDRESS_ANNOTATION.fullmatch(key)
     ]
     # Charts give all their Services the same annotations.
     types = (part(service, "spec").get("type") for service in snapshot.of("Service", ref.namespace).values())
-    if asking and "LoadBalancer" not in types:
-        message = f"its annotation {asking[0]} asks for an address, but its type is ClusterIP"
+    if address_annotations and "LoadBalancer" not in types:
+        message = f"its annotation {address_annotations[0]} asks for an address, but its type is ClusterIP"
         yield Finding.of(NOT_A_LOAD_BALANCER, ref, message, aside=True)
 
 
 def unannounced(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
-    """Yield that no advertisement names the pool of a Service, or none allows a node that could serve it."""
+    """Report a Service whose pool has no advertisement, or whose advertisements select no usable node."""
     item = snapshot.get(ref)
-    name = _annotation(item, "ip-allocated-from-pool")
+    name = _get_annotation(item, "ip-allocated-from-pool")
     for pool in snapshot.of("IPAddressPool"):
         if pool.name != name or not published(item) or not snapshot.knows("L2Advertisement", pool.namespace):
             continue
         advertisements = {
-            advertisement: part(written, "spec")
+            advertisement: part(manifest, "spec")
             for kind in _ADVERTISEMENTS
-            for advertisement, written in snapshot.of(kind).items()
-            if _is_for_pool(part(written, "spec"), pool, snapshot.get(pool))
+            for advertisement, manifest in snapshot.of(kind).items()
+            if _is_for_pool(part(manifest, "spec"), pool, snapshot.get(pool))
         }
-        why = (
-            _without_node(snapshot, item, pods, advertisements)
+        explanation = (
+            _explain_no_announcing_node(snapshot, item, pods, advertisements)
             if advertisements
             else f"no advertisement names its {pool}"
         )
-        if why:
+        if explanation:
             yield Finding.of(
                 NOT_ADVERTISED,
                 ref,
-                f"{why}, so nobody announces {published(item)[0]}",
-                remediation="Let the advertisement select such a node." if advertisements else None,
+                f"{explanation}, so no node announces {published(item)[0]}",
+                remediation="Change the advertisement's nodeSelectors to include a node that can serve it."
+                if advertisements
+                else None,
                 related=(pool, *advertisements),
             )
 
 
-def _without_node(
+def _explain_no_announcing_node(
     snapshot: Snapshot,
     service: JsonObject,
     pods: Mapping[Ref, JsonObject],
     advertisements: Mapping[Ref, JsonObject],
 ) -> str:
-    """Say why none of the nodes that the advertisements allow can announce a Service; "" if one can."""
+    """Explain why no node selected by the advertisements can announce a Service; "" if one can."""
     if not snapshot.of("Node"):
         return ""
     allowed = {
@@ -183,14 +189,14 @@ def _without_node(
         if any(selects(selector, labels(node)) for selector in parts(spec, "nodeSelectors") or [{}])
     }
     nodes_of_pods = {part(pod, "spec").get("nodeName", "") for pod in pods.values() if is_ready(pod)}
-    named = listed([*map(str, advertisements)])
+    advertisement_names = listed([*map(str, advertisements)])
     if not allowed:
-        return f"the nodeSelectors of {named} match no node"
+        return f"the nodeSelectors of {advertisement_names} match no node"
     local = part(service, "spec").get("externalTrafficPolicy") == "Local"
     if local and nodes_of_pods and nodes_of_pods.isdisjoint(allowed):
         return (
             f"its externalTrafficPolicy is Local and its pods are on {listed(sorted(nodes_of_pods))}, "
-            f"but {named} selects only {listed(sorted(allowed))}"
+            f"but {advertisement_names} selects only {listed(sorted(allowed))}"
         )
     return ""
 

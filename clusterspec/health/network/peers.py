@@ -1,4 +1,7 @@
-"""Programs that fail because of whom a name leads them to. Either may be meant, so each needs a failure beside it."""
+"""Find applications that fail because a hostname leads to the wrong peer or to a missing one.
+
+Either configuration may be intended, so it is reported only together with a failure.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ from clusterspec.text import listed
 MEMBER_ABSENT = Rule(
     "MemberAbsent",
     summary="A StatefulSet fails its probes, and a variable lists more members than it has replicas.",
-    remediation="Scale it up, or shorten that list.",
+    remediation="Scale up the StatefulSet, or remove the extra members from the variable.",
     failing="NODES names web-0 and web-1, there is one replica, and it is not ready.",
     harmless="The list names an absent member, and the pods are ready.",
     check="workloads",
@@ -30,23 +33,27 @@ MEMBER_ABSENT = Rule(
 )
 
 # error: http://store/push answers 404
-_ANSWER_OF_ANOTHER_PROGRAM = re.compile(r"(?i)\b40[45]\b|connection refused|unimplemented")
+_WRONG_BACKEND_ERROR = re.compile(r"(?i)\b40[45]\b|connection refused|unimplemented")
 _FAILED_PROBES = (LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_FAILED)
 _TAG_OR_DIGEST = re.compile(r"[:@][^/]*$")
 
 
 def misled(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
     """Yield the Services in a client's errors that spread its requests over different programs."""
-    answers = "\n".join(filter(_ANSWER_OF_ANOTHER_PROGRAM.search, log.text.splitlines()))
-    neighbours = {service.name for service in snapshot.of("Service", client.namespace)}
-    named = {service_named(snapshot, host, client.namespace) for host, _ in addresses(answers, neighbours)}
-    for service in sorted(filter(None, named)):
+    error_lines = "\n".join(filter(_WRONG_BACKEND_ERROR.search, log.text.splitlines()))
+    service_names = {service.name for service in snapshot.of("Service", client.namespace)}
+    called_services = {
+        service_named(snapshot, host, client.namespace) for host, _ in addresses(error_lines, service_names)
+    }
+    for service in sorted(filter(None, called_services)):
         pods = Service(snapshot, service).pods().items()
-        programs = {snapshot.derived(Pods).top(ref): _program(pod) for ref, pod in pods if is_ready(pod)}
+        programs = {
+            snapshot.derived(Pods).top(ref): _identify_program(pod) for ref, pod in pods if is_ready(pod)
+        }
         if len({*programs.values()}) > 1:
             message = (
                 f"it selects {listed(sorted(map(str, programs)))}, which run different programs, "
-                f"and {client} fails at it"
+                f"and {client} gets errors from it"
             )
             yield Finding.of(
                 SELECTOR_TOO_WIDE,
@@ -60,8 +67,8 @@ def misled(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
             )
 
 
-def _program(pod: JsonObject) -> str:
-    """Return the image and the command of the first container, without the version, in which a canary differs."""
+def _identify_program(pod: JsonObject) -> str:
+    """Return the first container's image and command. The tag is omitted so that canaries compare equal."""
     first = tables(table(pod, "spec").get("containers"))[:1]
     return str([(_TAG_OR_DIGEST.sub("", spec.get("image", "")), spec.get("command")) for spec in first])
 
@@ -77,5 +84,5 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
         for variable in (variable for spec in specs for variable in tables(spec.get("env"))):
             ordinals = re.findall(rf"//{re.escape(ref.name)}-(\d+)\.", variable.get("value", ""))
             if absent := [f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= end]:
-                message = f"{variable['name']} names {listed(absent)}, but its replicas are {replicas}"
+                message = f"{variable['name']} names {listed(absent)}, but spec.replicas is {replicas}"
                 yield Finding.of(MEMBER_ABSENT, ref, message)

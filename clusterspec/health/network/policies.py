@@ -1,4 +1,4 @@
-"""NetworkPolicies that forbid a connection. They are only suspects: the network plugin may not enforce them."""
+"""NetworkPolicies that forbid a connection. They are only suspects: the CNI plugin may not enforce them."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from clusterspec.text import listed
 
 BLOCKS_TRAFFIC = Rule(
     "BlocksTraffic",
-    summary="A NetworkPolicy forbids a connection that has failed. The network plugin may not enforce it.",
+    summary="A NetworkPolicy forbids a connection that has failed. The CNI plugin may not enforce it.",
     remediation="Check whether this traffic should be allowed.",
-    failing="A website fails, and a policy of its pods admits nothing.",
+    failing="A website fails, and a NetworkPolicy denies all ingress to its pods.",
     harmless="The policy admits every namespace on that port.",
     level="warning",
     needs=("NetworkPolicy", "Pod"),
@@ -26,39 +26,41 @@ BLOCKS_TRAFFIC = Rule(
 
 
 def between(snapshot: Snapshot, client: Ref | None, service: Ref, port: int | str = 0) -> Iterator[Finding]:
-    """Yield the policies that keep a workload from a port of a Service (0: from all of them).
+    """Report NetworkPolicies that block a workload from a Service port (0 means all ports).
 
-    client: None for one in another namespace that is not known.
+    client: the workload, or None for an unknown client in another namespace.
     """
     server = next(iter(Service(snapshot, service).pods().values()), None)
     if server is None or not snapshot.of("NetworkPolicy"):
         return
     source = next((pod for _, pod in snapshot.derived(Pods).alive(client)), None) if client else None
     ports = [
-        offered
-        for offered in parts(snapshot.get(service), "spec", "ports")
-        if port in {0, offered["port"], offered.get("name")}
+        service_port
+        for service_port in parts(snapshot.get(service), "spec", "ports")
+        if port in {0, service_port["port"], service_port.get("name")}
     ]
     for direction, pod, peer in (("Egress", source, server), ("Ingress", server, source)):
         if pod is None or part(pod, "spec").get("hostNetwork") or not ports:
             continue
-        rules_by_policy = _rules_for(snapshot, pod, direction)
+        rules_by_policy = _get_policy_rules(snapshot, pod, direction)
         allowed = any(
             _admits_peer(snapshot, policy, rule, peer) and _opens_port(rule, ports, server)
             for policy, rules in rules_by_policy.items()
             for rule in rules
         )
         if rules_by_policy and not allowed:
-            # One with rules was meant to allow something, and is the likelier mistake.
+            # A policy with rules was meant to allow something, so it is the likelier mistake.
             first, *others = sorted(rules_by_policy, key=lambda policy: (not rules_by_policy[policy], policy))
-            numbers = listed([str(offered.get("targetPort") or offered["port"]) for offered in ports])
-            who = client or "other namespaces"
-            message = f"no {direction.lower()} rule lets {who} reach port {numbers} of the pods of {service}"
+            numbers = listed(
+                [str(service_port.get("targetPort") or service_port["port"]) for service_port in ports]
+            )
+            client_name = client or "other namespaces"
+            message = f"no {direction.lower()} rule lets {client_name} reach port {numbers} of the pods of {service}"
             related = (*others, service, *filter(None, [client]))
             yield Finding.of(BLOCKS_TRAFFIC, first, message, related=related, suspect=True)
 
 
-def _rules_for(snapshot: Snapshot, pod: JsonObject, direction: str) -> dict[Ref, list[JsonObject]]:
+def _get_policy_rules(snapshot: Snapshot, pod: JsonObject, direction: str) -> dict[Ref, list[JsonObject]]:
     """Return the policies that select a pod for "Ingress" or "Egress", each with its rules."""
     return {
         policy: parts(spec, direction.lower())
@@ -104,18 +106,20 @@ def _opens_port(rule: JsonObject, service_ports: Sequence[JsonObject], server: J
         for container in containers(server)
         for port in parts(container, "ports")
     }
-    # A resolver is asked by UDP.
+    # Prefer UDP ports, because DNS queries use UDP.
     for port in [port for port in service_ports if port.get("protocol") == "UDP"] or service_ports:
         target = port.get("targetPort") or port["port"]
         number = numbers.get(target, target)
         protocol = port.get("protocol", "TCP")
-        for opened in parts(rule, "ports") or [{"protocol": protocol}]:
-            first = numbers.get(opened["port"], opened["port"]) if "port" in opened else number
+        for allowed_port in parts(rule, "ports") or [{"protocol": protocol}]:
+            first = (
+                numbers.get(allowed_port["port"], allowed_port["port"]) if "port" in allowed_port else number
+            )
             in_range = (
                 isinstance(first, int)
                 and isinstance(number, int)
-                and first <= number <= opened.get("endPort", first)
+                and first <= number <= allowed_port.get("endPort", first)
             )
-            if opened.get("protocol", "TCP") == protocol and (first == number or in_range):
+            if allowed_port.get("protocol", "TCP") == protocol and (first == number or in_range):
                 return True
     return False

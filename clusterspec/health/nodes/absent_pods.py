@@ -1,4 +1,4 @@
-"""The pods that cannot run because an optional node is away, which is no finding."""
+"""Identify pods that cannot run because an optional node is offline. These pods are not reported."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.jsonobjects import JsonObject, part
 
 
 def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether a pod belongs to a node that is away: as that of a DaemonSet, or because it can run nowhere else."""
+    """Whether a pod is tied to an offline optional node, as a DaemonSet pod or by scheduling constraints."""
     if not snapshot.expectations.optional_nodes:
         return False
     pod, workload = snapshot.get(ref), snapshot.derived(Pods).top(ref)
@@ -22,11 +22,11 @@ def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
     if node.name and workload.kind in {"DaemonSet", "Pod"}:
         return True
     # The scheduler has written the nodeName of a pod, unless its template has one.
-    named = part(template(snapshot.get(workload)), "spec").get("nodeName")
-    return _is_pinned_away(snapshot, ref.namespace, {**part(pod, "spec"), "nodeName": named})
+    pinned_node = part(template(snapshot.get(workload)), "spec").get("nodeName")
+    return _is_pinned_to_offline_node(snapshot, ref.namespace, {**part(pod, "spec"), "nodeName": pinned_node})
 
 
-def _is_pinned_away(snapshot: Snapshot, namespace: str, spec: JsonObject) -> bool:
+def _is_pinned_to_offline_node(snapshot: Snapshot, namespace: str, spec: JsonObject) -> bool:
     # A node that has left the cluster is known only by its name.
     if is_away(
         snapshot, spec.get("nodeName") or part(spec, "nodeSelector").get("kubernetes.io/hostname", "")
@@ -41,7 +41,7 @@ def _is_pinned_away(snapshot: Snapshot, namespace: str, spec: JsonObject) -> boo
 
 
 def excused_count(snapshot: Snapshot, workload: Ref) -> int:
-    """Return how many of the pods that a workload wants are missing only because their nodes are away."""
+    """Return how many of a workload's desired pods are missing only because optional nodes are offline."""
     if not snapshot.expectations.optional_nodes:
         return 0
     item = snapshot.get(workload)
@@ -54,9 +54,9 @@ def excused_count(snapshot: Snapshot, workload: Ref) -> int:
             for node in node_fit.selected(snapshot, spec)
             if is_away(snapshot, node) and not node_fit.deliberate_taints(snapshot.get(node), spec)
         }
-        # Unless it tolerates an unreachable node, it does not want a pod there, and counts that pod as misplaced.
+        # A DaemonSet that does not tolerate unreachable nodes counts a pod there as misscheduled, not as desired.
         return max(0, len(nodes) - part(item, "status").get("numberMisscheduled", 0))
-    if _is_template_pinned_away(snapshot, workload):
+    if _is_template_pinned_to_offline_node(snapshot, workload):
         return desired(workload, item)
     # A Deployment has already replaced a deleted pod; a StatefulSet waits for it to go.
     return sum(
@@ -65,19 +65,22 @@ def excused_count(snapshot: Snapshot, workload: Ref) -> int:
     )
 
 
-def _is_template_pinned_away(snapshot: Snapshot, workload: Ref) -> bool:
+def _is_template_pinned_to_offline_node(snapshot: Snapshot, workload: Ref) -> bool:
     spec = part(template(snapshot.get(workload)), "spec")
-    return bool(spec) and _is_pinned_away(snapshot, workload.namespace, spec)
+    return bool(spec) and _is_pinned_to_offline_node(snapshot, workload.namespace, spec)
 
 
 def rests(snapshot: Snapshot, workload: Ref) -> bool:
-    """Whether a workload has no ready pod only because its nodes are away; then nor is its Service a finding."""
+    """Whether a workload has no ready pod only because optional nodes are offline.
+
+    The workload's Service is then not reported either.
+    """
     if not snapshot.expectations.optional_nodes:
         return False
     alive = dict(snapshot.derived(Pods).alive(workload))
     if any(is_ready(pod) or not is_excused(snapshot, ref) for ref, pod in alive.items()):
         return False
     if workload.kind not in WORKLOADS:
-        return bool(alive) or _is_template_pinned_away(snapshot, workload)
+        return bool(alive) or _is_template_pinned_to_offline_node(snapshot, workload)
     excused = excused_count(snapshot, workload)
     return bool(alive or excused) and excused >= desired(workload, snapshot.get(workload))

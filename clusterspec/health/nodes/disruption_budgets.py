@@ -1,4 +1,4 @@
-"""The budgets at which a drain would stop now."""
+"""Find PodDisruptionBudgets that would block a drain now."""
 
 from __future__ import annotations
 
@@ -16,23 +16,23 @@ from clusterspec.probes.workloads.rollouts import budget_of
 
 BLOCKS_EVICTION = Rule(
     "BlocksEviction",
-    summary="A PodDisruptionBudget allows no eviction. It counts while one of its pods is on a cordoned node.",
+    summary="A PodDisruptionBudget allows no eviction. It is reported while one of its pods is on a cordoned node.",
     remediation="Add a replica, so that one pod can be evicted.",
-    failing="The only pod of a budget with minAvailable 1 is on a cordoned node.",
-    harmless="The budget allows one disruption.",
+    failing="The only pod of a PodDisruptionBudget with minAvailable 1 is on a cordoned node.",
+    harmless="The PodDisruptionBudget allows one disruption.",
     needs=("PodDisruptionBudget", "Pod"),
 )
 
 
 def is_lifted_for_a_drain(snapshot: Snapshot, budget: Ref) -> bool:
-    """Whether an operator gets a budget out of the way of a drain, if it can. It cannot move a single instance."""
-    above = owner(snapshot, budget)
-    is_alone = above and table(snapshot.get(above), "spec").get("instances") == 1
-    return descriptions.is_transient(snapshot, snapshot.get(budget)) and not is_alone
+    """Whether an operator tries to clear this PodDisruptionBudget for a drain. That needs two instances."""
+    owner_ref = owner(snapshot, budget)
+    is_single_instance = owner_ref and table(snapshot.get(owner_ref), "spec").get("instances") == 1
+    return descriptions.is_transient(snapshot, snapshot.get(budget)) and not is_single_instance
 
 
 def blocked(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the budgets that allow no eviction of a pod which a drain would evict."""
+    """Report PodDisruptionBudgets that forbid evicting a pod that a drain must evict."""
     for ref, item in snapshot.of("PodDisruptionBudget").items():
         budget, status = budget_of(item), table(item, "status")
         is_exhausted = (
@@ -41,34 +41,34 @@ def blocked(snapshot: Snapshot) -> Iterator[Finding]:
         if not (budget.blocks or is_exhausted):
             continue
         if is_lifted_for_a_drain(snapshot, ref):
-            yield from _not_lifted(snapshot, ref) if snapshot.expectations.before_drain else ()
-        elif held := _held(snapshot, ref):
-            workloads = tuple(dict.fromkeys(map(snapshot.derived(Pods).top, held)))
+            yield from _check_operator_budget(snapshot, ref) if snapshot.expectations.before_drain else ()
+        elif protected_pods := _find_protected_pods(snapshot, ref):
+            workloads = tuple(dict.fromkeys(map(snapshot.derived(Pods).top, protected_pods)))
             yield Finding.of(
                 BLOCKS_EVICTION,
                 ref,
-                f"it wants {budget.needed} of {budget.pods} pods healthy and has {status.get('currentHealthy', 0)}, "
-                f"so a drain would stop at {held[0]}",
+                f"it requires {budget.needed} of {budget.pods} pods healthy and has {status.get('currentHealthy', 0)}, "
+                f"so a drain would stop at {protected_pods[0]}",
                 remediation=None if budget.blocks else "Get all its pods ready.",
                 related=workloads,
                 because=() if budget.blocks else workloads,
             )
 
 
-def _not_lifted(snapshot: Snapshot, budget: Ref) -> Iterator[Finding]:
+def _check_operator_budget(snapshot: Snapshot, budget: Ref) -> Iterator[Finding]:
     if obstacles := list(lifted_budgets.obstacles(snapshot, budget)):
         first, *others = obstacles
         more = f" (and {len(others)} more)" if others else ""
         related = tuple(dict.fromkeys(obstacle.about for obstacle in obstacles))
-        message = f"a drain would stop at it: {first.why}{more}"
+        message = f"it would block a drain: {first.why}{more}"
         yield Finding.of(BLOCKS_EVICTION, budget, message, remediation=first.remediation, related=related)
 
 
-def _held(snapshot: Snapshot, budget: Ref) -> list[Ref]:
-    """Return the pods that the API refuses to evict. A drain leaves static pods and those of DaemonSets."""
+def _find_protected_pods(snapshot: Snapshot, budget: Ref) -> list[Ref]:
+    """Return the pods that the API server refuses to evict. A drain skips static and DaemonSet pods."""
     spec, status = table(snapshot.get(budget), "spec"), table(snapshot.get(budget), "status")
     has_enough = status.get("currentHealthy", 0) >= status.get("desiredHealthy", 0) > 0
-    unready_may_go = spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow" or has_enough
+    can_evict_unready = spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow" or has_enough
     return [
         ref
         for ref, pod in snapshot.of("Pod", budget.namespace).items()
@@ -76,6 +76,6 @@ def _held(snapshot: Snapshot, budget: Ref) -> list[Ref]:
         and selects(spec["selector"], labels(pod))
         and is_alive(pod)
         and table(pod, "status").get("phase") != "Pending"
-        and (is_ready(pod) or not unready_may_go)
+        and (is_ready(pod) or not can_evict_unready)
         and (owner(snapshot, ref) or ref).kind not in {"DaemonSet", "Node"}
     ]

@@ -1,4 +1,4 @@
-"""What the loss of all nodes with one value of a label takes along: a zone, a site, a hypervisor."""
+"""Simulate the loss of a failure domain: all nodes with one label value, such as a zone or hypervisor."""
 
 from __future__ import annotations
 
@@ -24,8 +24,9 @@ from clusterspec.text import listed
 
 STOPS_WITH_DOMAIN = Rule(
     "StopsWithDomain",
-    summary="A workload or the control plane stays down without one of the places in `cluster.failure_domains`.",
-    remediation="Give it a replica, or a node that accepts it, in another place.",
+    summary="A workload or the control plane would not survive the loss of one failure domain "
+    "(`cluster.failure_domains`).",
+    remediation="Add a replica, or a node that can run the workload, in another failure domain.",
     failing="The only pod of a Deployment has its volume on a node of the zone `home`.",
     harmless="Its pod has no volume, and the zone `cloud` has room for it.",
     check="spreading",
@@ -34,9 +35,9 @@ STOPS_WITH_DOMAIN = Rule(
 )
 DATA_IN_ONE_DOMAIN = Rule(
     "DataInOneDomain",
-    summary="A claim or a database is stored only in one of those places, and has no backup elsewhere.",
-    remediation="Back it up to another place, or give it a replica there.",
-    failing="A claim is a folder of a node in `home`, and its backup is on another node in `home`.",
+    summary="A PVC or database is stored in only one failure domain and has no backup elsewhere.",
+    remediation="Add a backup or a replica in another failure domain.",
+    failing="A PVC is a directory on a node in `home`, and its backup is on another node in `home`.",
     harmless="Its backup goes to a repository outside the cluster.",
     check="spreading",
     needs=("Node", "PersistentVolume", "PersistentVolumeClaim"),
@@ -45,16 +46,16 @@ DATA_IN_ONE_DOMAIN = Rule(
 
 _SMALLEST_QUORUM = 3
 _NOT_MOVED = frozenset({"DaemonSet", "Job", "CronJob", "Pod"})
-_MAY_BE_SHARED = "it is a folder of the node of its pod, and only a share that is mounted there would be left"
+_MAY_BE_SHARED = "it is a hostPath on its pod's node, and would survive only if that path is a network share"
 
 
 @dataclass(frozen=True, slots=True)
 class GoneData:
-    """A claim or a database that is only there.
+    """A PVC or database that is stored only in the lost failure domain.
 
-    backup: the last success of one that is not known to be there too; "" if there is none.
-    has_peers: its StatefulSet has other claims elsewhere, which may be replicas.
-    doubt: why it is not known whether a copy is left; "" if that is known.
+    backup: the time of the last successful backup not known to be in that domain; "" if there is none. has_peers: its
+    StatefulSet has PVCs elsewhere, which may be replicas. doubt: why it is unknown whether a copy survives; "" if
+    that is known.
     """
 
     ref: Ref
@@ -69,11 +70,11 @@ class Loss:
 
     Attributes:
         domain: "topology.kubernetes.io/zone=home".
-        nodes: their names.
-        control_plane: why it stops; "" if it keeps its majority, or is not on the nodes.
+        nodes: the names of the lost nodes.
+        control_plane: why the control plane stops; "" if it keeps quorum or runs elsewhere.
         stopped: the workloads that stay down, each with the reason.
-        moved: those that have all their pods there, and could start elsewhere.
-        data: what is stored only there.
+        moved: the workloads that lose all their pods but could start elsewhere.
+        data: the PVCs and databases stored only in this domain.
 
     """
 
@@ -87,64 +88,76 @@ class Loss:
 
 def domains(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]:
     """Return the nodes by their value of a label."""
-    found = defaultdict[str, list[Ref]](list)
+    nodes_by_value = defaultdict[str, list[Ref]](list)
     for ref, node in sorted(snapshot.of("Node").items()):
         if label in labels(node):
-            found[labels(node)[label]].append(ref)
-    return dict(sorted(found.items()))
+            nodes_by_value[labels(node)[label]].append(ref)
+    return dict(sorted(nodes_by_value.items()))
 
 
 def loss(snapshot: Snapshot, label: str, value: str) -> Loss:
-    """Return what the loss of these nodes takes along. What a stopped workload causes in others is not followed."""
+    """Return the direct effects of losing the nodes with a label value. Knock-on failures are ignored."""
     lost = set(domains(snapshot, label)[value])
-    gone = {claim for claim in snapshot.of("PersistentVolumeClaim") if _is_only_on(snapshot, claim, lost)}
-    rest = (
+    lost_pvcs = {
+        claim for claim in snapshot.of("PersistentVolumeClaim") if _is_only_on(snapshot, claim, lost)
+    }
+    remaining_objects = (
         item
         for ref, item in snapshot.objects.items()
         if ref not in lost and not (ref.kind == "Pod" and node_of(item) in lost)
     )
-    cluster = Cluster(without_ours(Objects(rest, snapshot.taken, snapshot.complete)))
+    cluster = Cluster(without_ours(Objects(remaining_objects, snapshot.taken, snapshot.complete)))
     cluster.begin(())
     stopped: dict[Ref, str] = {}
     moved: list[Ref] = []
     pods = snapshot.derived(Pods)
     for workload in pods.of:
         ready = [pod for _, pod in pods.alive(workload) if is_ready(pod)]
-        hit = [pod for pod in ready if node_of(pod) in lost or _gone_claims(workload, pod, gone)]
-        if not hit or workload.kind in _NOT_MOVED or is_scratch(snapshot, workload):
+        affected_pods = [
+            pod for pod in ready if node_of(pod) in lost or _list_lost_pvcs(workload, pod, lost_pvcs)
+        ]
+        if not affected_pods or workload.kind in _NOT_MOVED or is_scratch(snapshot, workload):
             continue
-        obstacles = [why for pod in hit if (why := _obstacle(cluster, workload, pod, gone))]
-        left = len(ready) - len(obstacles)
-        if not left:
+        obstacles = [
+            obstacle
+            for pod in affected_pods
+            if (obstacle := _schedule_replacement(cluster, workload, pod, lost_pvcs))
+        ]
+        surviving_count = len(ready) - len(obstacles)
+        if not surviving_count:
             stopped[workload] = obstacles[0]
-        elif workload.kind == "StatefulSet" and len(ready) >= _SMALLEST_QUORUM and left <= len(ready) // 2:
-            stopped[workload] = f"{left} of its {len(ready)} pods remain, which are no majority"
-        elif len(hit) == len(ready):
+        elif (
+            workload.kind == "StatefulSet"
+            and len(ready) >= _SMALLEST_QUORUM
+            and surviving_count <= len(ready) // 2
+        ):
+            stopped[workload] = f"{surviving_count} of its {len(ready)} pods remain, which is not a majority"
+        elif len(affected_pods) == len(ready):
             moved.append(workload)
     return Loss(
         f"{label}={value}",
         tuple(sorted(node.name for node in lost)),
-        _control_plane(snapshot, lost),
+        _explain_quorum_loss(snapshot, lost),
         stopped,
         tuple(moved),
-        tuple(_stored_there(snapshot, lost, gone)),
+        tuple(_find_lost_data(snapshot, lost, lost_pvcs)),
     )
 
 
-def _stored_there(snapshot: Snapshot, nodes: set[Ref], gone: set[Ref]) -> Iterator[GoneData]:
-    folders = {
-        claim for claim in snapshot.of("PersistentVolumeClaim") if _is_folder_of(snapshot, claim, nodes)
+def _find_lost_data(snapshot: Snapshot, nodes: set[Ref], gone: set[Ref]) -> Iterator[GoneData]:
+    host_path_pvcs = {
+        claim for claim in snapshot.of("PersistentVolumeClaim") if _is_host_path_on(snapshot, claim, nodes)
     }
-    there = gone | folders
+    local_pvcs = gone | host_path_pvcs
     for stored in data.every(snapshot):
-        if stored.claims and there.issuperset(stored.claims) and not stored.destination_of:
-            found = _gone_data(snapshot, stored, there | nodes)
-            is_settled = found.backup or found.doubt or gone.issuperset(stored.claims)
-            yield found if is_settled else replace(found, doubt=_MAY_BE_SHARED)
+        if stored.claims and local_pvcs.issuperset(stored.claims) and not stored.destination_of:
+            lost_data = _assess_lost_data(snapshot, stored, local_pvcs | nodes)
+            is_settled = lost_data.backup or lost_data.doubt or gone.issuperset(stored.claims)
+            yield lost_data if is_settled else replace(lost_data, doubt=_MAY_BE_SHARED)
 
 
-def _is_folder_of(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
-    """A hostPath need not name its node. Its data is where its pods run."""
+def _is_host_path_on(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
+    """Whether a PVC is a hostPath without node affinity whose pods all run on these nodes."""
     spec = part(snapshot.get(volume_of(snapshot, claim)), "spec")
     pods = snapshot.derived(Users).pods.get(claim, ())
     used = {node for pod in pods if (node := node_of(snapshot.get(pod))).name}
@@ -159,13 +172,13 @@ def _is_only_on(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
     return bool(reachable) and nodes.issuperset(reachable)
 
 
-def _gone_claims(workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> list[Ref]:
+def _list_lost_pvcs(workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> list[Ref]:
     return [claim for claim in claims_of(workload.namespace, pod["spec"]) if claim in gone]
 
 
-def _obstacle(cluster: Cluster, workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> str:
-    """Return why the successor of a pod could not start; "" after placing it."""
-    if claims := _gone_claims(workload, pod, gone):
+def _schedule_replacement(cluster: Cluster, workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> str:
+    """Try to schedule a pod's replacement. Return why it could not start, or "" on success."""
+    if claims := _list_lost_pvcs(workload, pod, gone):
         return f"its volume {claims[0].name} is there"
     successor = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
     names = [claim.name for claim in claims_of(workload.namespace, pod["spec"])]
@@ -173,22 +186,28 @@ def _obstacle(cluster: Cluster, workload: Ref, pod: JsonObject, gone: Collection
     return f"no other node accepts it: {listed(sorted(set(reasons.values())), 3)}" if reasons else ""
 
 
-def _control_plane(snapshot: Snapshot, lost: Collection[Ref]) -> str:
-    every = [ref for ref, node in snapshot.of("Node").items() if is_control_plane(node)]
-    there = sum(node in lost for node in every)
-    has_majority = len(every) - there > len(every) // 2
-    return "" if not there or has_majority else f"{there} of the {len(every)} control-plane nodes are there"
+def _explain_quorum_loss(snapshot: Snapshot, lost: Collection[Ref]) -> str:
+    control_plane_nodes = [ref for ref, node in snapshot.of("Node").items() if is_control_plane(node)]
+    lost_count = sum(node in lost for node in control_plane_nodes)
+    has_majority = len(control_plane_nodes) - lost_count > len(control_plane_nodes) // 2
+    return (
+        ""
+        if not lost_count or has_majority
+        else f"{lost_count} of the {len(control_plane_nodes)} control-plane nodes are there"
+    )
 
 
-def _gone_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
-    """gone: the nodes, and the claims that are only there."""
-    left: list[tuple[str, str]] = []
+def _assess_lost_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
+    """Determine which copies of lost data survive. `gone` holds the lost nodes and their PVCs."""
+    surviving_backups: list[tuple[str, str]] = []
     for backup, copied in stored.whole_copies:
         store = stores.of(snapshot, backup, copied)
-        if _is_left(store, gone):
-            left.append((copied.ended, _doubt_about(store, backup.plan)))
+        if _can_survive(store, gone):
+            surviving_backups.append((copied.ended, _explain_unknown_location(store, backup.plan)))
     last, doubt = max(
-        left, key=lambda pair: (not pair[1], pair[0]), default=("", _may_be_elsewhere(snapshot, stored, gone))
+        surviving_backups,
+        key=lambda pair: (not pair[1], pair[0]),
+        default=("", _explain_possible_backup(snapshot, stored, gone)),
     )
     users = snapshot.derived(Users)
     # data-vault-0 and data-vault-1
@@ -202,32 +221,30 @@ def _gone_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
     return GoneData(stored.ref, last, not gone.issuperset(peers), doubt)
 
 
-def _doubt_about(store: stores.Store, plan: Ref) -> str:
+def _explain_unknown_location(store: stores.Store, plan: Ref) -> str:
     if store.services:
         return f"it is in this cluster, behind {store.services[0]}, whose data may be there too"
     if store.is_in_cluster or store.is_elsewhere:
         return ""
-    return (
-        f"the objects do not show where it is; give {plan} the annotation {stores.DECLARATION} with its URL"
-    )
+    return f"its location is unknown; set the annotation {stores.DECLARATION} on {plan} to its URL"
 
 
-def _may_be_elsewhere(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> str:
-    """Return why data without a whole copy may have one that is left. One that would be gone anyway does not matter."""
+def _explain_possible_backup(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> str:
+    """Return why data without a confirmed full backup may still have one outside the lost domain."""
     doubts = [stored.doubt] if all(copied.doubt != stored.doubt for copied in stored.copies.values()) else []
     for backup in stored.backups:
         if (copied := stored.copies.get(backup.plan)) and copied.doubt and not copied.part:
             store = stores.of(snapshot, backup, copied)
-            doubts += [copied.doubt] if _is_left(store, gone) else []
+            doubts += [copied.doubt] if _can_survive(store, gone) else []
     return next(filter(None, doubts), "")
 
 
-def _is_left(store: stores.Store, gone: set[Ref]) -> bool:
+def _can_survive(store: stores.Store, gone: set[Ref]) -> bool:
     return not (store.is_snapshot or store.is_on_node) and gone.isdisjoint((*store.claims, *store.nodes))
 
 
 def lost_with_one_domain(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield what does not survive the loss of one value of each label in `Expectations.failure_domains`."""
+    """Report workloads and data that would not survive losing one of `Expectations.failure_domains`."""
     for label in snapshot.expectations.failure_domains:
         by_value = domains(snapshot, label)
         if len(by_value) <= 1 and snapshot.of("Node"):
@@ -241,20 +258,20 @@ def lost_with_one_domain(snapshot: Snapshot) -> Iterator[Finding]:
             continue
         for value, nodes in by_value.items():
             if not all(is_away(snapshot, node) for node in nodes):
-                yield from _of_loss(loss(snapshot, label, value))
+                yield from _report_loss(loss(snapshot, label, value))
 
 
-def _of_loss(found: Loss) -> Iterator[Finding]:
-    if found.control_plane:
+def _report_loss(domain_loss: Loss) -> Iterator[Finding]:
+    if domain_loss.control_plane:
         yield Finding.of(
             STOPS_WITH_DOMAIN,
-            Ref("Node", "", found.nodes[0]),
-            f"without {found.domain} etcd has no majority, and no pod moves: {found.control_plane}",
-            remediation="Spread the control-plane nodes over three such places.",
+            Ref("Node", "", domain_loss.nodes[0]),
+            f"without {domain_loss.domain} etcd has no majority, and no pod moves: {domain_loss.control_plane}",
+            remediation="Spread the control-plane nodes over three failure domains.",
         )
-    for workload, why in found.stopped.items():
-        yield Finding.of(STOPS_WITH_DOMAIN, workload, f"it stops without {found.domain}: {why}")
-    for stored in found.data:
+    for workload, reason in domain_loss.stopped.items():
+        yield Finding.of(STOPS_WITH_DOMAIN, workload, f"it stops without {domain_loss.domain}: {reason}")
+    for stored in domain_loss.data:
         if not (stored.backup or stored.has_peers or stored.doubt):
-            message = f"it is stored only in {found.domain}, and has no backup elsewhere"
+            message = f"it is stored only in {domain_loss.domain}, and has no backup elsewhere"
             yield Finding.of(DATA_IN_ONE_DOMAIN, stored.ref, message)

@@ -1,6 +1,6 @@
-"""What a runtime's error says of a pull: by the codes of the registry protocol, by HTTP statuses, and by Go's errors.
+"""Classify image pull errors by registry error code, HTTP status or Go error.
 
-containerd, CRI-O and Docker wrap these in words of their own, and pass on a code, its message, or only the status.
+containerd, CRI-O and Docker wrap these in their own text, and pass on a code, its message, or only the status.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ class Failure:
     """A way in which a pull fails.
 
     Attributes:
-        pattern: of the runtime's words.
-        text: for a message; "{}" stands for these words.
-        remediation: what to do.
-        permanent: no retry mends it.
-        transient: it often passes within seconds.
+        pattern: matches the container runtime's error.
+        text: the message template; "{}" is replaced with the matched text.
+        remediation: the advice for the user.
+        permanent: retrying will not help.
+        transient: the failure often clears within seconds.
 
     """
 
@@ -32,8 +32,8 @@ class Failure:
     transient: bool = False
 
 
-def _answer(statuses: str, *codes: str) -> str:
-    """Return the pattern of an answer. A code, such as NAME_UNKNOWN, is also printed as "name unknown"."""
+def _build_response_pattern(statuses: str, *codes: str) -> str:
+    """Build the pattern for a registry response. A code such as NAME_UNKNOWN also matches "name unknown"."""
     # 401 Unauthorized    status code from registry 403 (Forbidden)    StatusCode: 401    …/token: 401
     status = (
         rf"(?:(?<=: )|(?<=\bstatus )|(?<=\bcode )|(?<=\bregistry )|(?<=\bHTTP )|^)(?:{statuses})(?![\w.-])"
@@ -43,7 +43,7 @@ def _answer(statuses: str, *codes: str) -> str:
 
 
 DENIED = Failure(
-    _answer(
+    _build_response_pattern(
         "40[13]",
         "UNAUTHORIZED",
         "(?:pull access )?(?<!permission )DENIED",
@@ -59,15 +59,17 @@ DENIED = Failure(
     'the registry answers "{}", as it does for a private image and often for a misspelt one',
     "If the name is right, give the pod an imagePullSecret that this registry accepts.",
 )
-_REACH_IT = "Check that the registry runs, and that the node resolves and reaches its name."
+_CONNECTIVITY_ADVICE = "Check that the registry is running, and that the node can resolve and reach it."
 # dial tcp: lookup registry.example.org: no such host
 UNREACHED = Failure(
     rf"{messages.NO_CONNECTION.pattern.removeprefix('(?i)')}|\bdial tcp|connection reset|\bEOF$",
-    "the node does not reach the registry ({})",
-    _REACH_IT,
+    "the node cannot reach the registry ({})",
+    _CONNECTIVITY_ADVICE,
     transient=True,
 )
-SERVER_ERROR = Failure(_answer(r"5\d\d"), 'the registry answers "{}"', _REACH_IT, transient=True)
+SERVER_ERROR = Failure(
+    _build_response_pattern(r"5\d\d"), 'the registry answers "{}"', _CONNECTIVITY_ADVICE, transient=True
+)
 UNKNOWN = Failure("", "{}", "")
 _FAILURES = (
     # containerd, Docker, CRI-O
@@ -78,8 +80,8 @@ _FAILURES = (
         permanent=True,
     ),
     Failure(
-        _answer("429", "TOO ?MANY ?REQUESTS", "rate limit", "QPS exceeded"),
-        "pulls are limited ({})",
+        _build_response_pattern("429", "TOO ?MANY ?REQUESTS", "rate limit", "QPS exceeded"),
+        "pulls are rate-limited ({})",
         "Wait, or pull with a login or through a mirror.",
         transient=True,
     ),
@@ -93,7 +95,9 @@ _FAILURES = (
     Failure(r"no space left on device", "the node has {}", "Free space on the node's disk."),
     DENIED,
     Failure(
-        _answer("404", "(?:MANIFEST|NAME)_UNKNOWN", "(?<!file )NOT_FOUND", "name not known to registry"),
+        _build_response_pattern(
+            "404", "(?:MANIFEST|NAME)_UNKNOWN", "(?<!file )NOT_FOUND", "name not known to registry"
+        ),
         'the registry answers "{}"',
         "Correct the name or the tag of the image.",
         permanent=True,
@@ -105,33 +109,36 @@ _RPC_ERROR = re.compile(r"rpc error: code = \w+ desc = ")
 _WRAPPING = re.compile(
     r"(?i)Back-off pulling image|ErrImagePull|failed to (?:pull|resolve (?:ref|image))|ImagePullBackOff"
 )
-"""The runtime begins its error with these, whatever the cause."""
+"""Prefixes that the runtime adds to every pull error."""
 _MIRRORS = re.compile(r"\(Mirrors also failed: (.*?\])\): ")
-"""CRI-O tells of the mirrors first, and then of the registry itself."""
+"""CRI-O reports the mirrors' errors before the registry's own."""
 _NAME = re.compile(
     r"(?<!\S)(?!i/o|username/)\S*/\S*?(?=:?(?:\s|$))|(?<=lookup )\S+?(?=:?\s)|(?<=manifest )\S+(?= in )"
 )
-"""Of images, URLs, hosts and tags, which may have any word or number in them."""
+"""Matches images, URLs, hosts and tags, which may contain words or numbers that look like errors."""
 
 
 def classify(message: str) -> tuple[Failure, str]:
     """Return how a pull has failed, and a short text for it; "" if the message does not tell."""
     message = _RPC_ERROR.sub("", message)
-    failure, text = _of_one_source(_MIRRORS.sub("", message))
-    # A cluster without a way out depends on its mirrors.
+    failure, text = _classify_single_source(_MIRRORS.sub("", message))
+    # An air-gapped cluster depends on its mirrors.
     if failure in {UNREACHED, UNKNOWN} and (mirrors := _MIRRORS.search(message)):
-        of_mirror, mirror_text = _of_one_source(mirrors[1].strip("[]"))
-        if of_mirror not in {UNREACHED, UNKNOWN}:
+        mirror_failure, mirror_text = _classify_single_source(mirrors[1].strip("[]"))
+        if mirror_failure not in {UNREACHED, UNKNOWN}:
             # A cache may lack an image that the registry has.
-            return of_mirror if of_mirror is DENIED else failure, f"{text}; as for its mirror, {mirror_text}"
+            return (
+                mirror_failure if mirror_failure is DENIED else failure,
+                f"{text}; as for its mirror, {mirror_text}",
+            )
     return failure, text
 
 
-def _of_one_source(message: str) -> tuple[Failure, str]:
+def _classify_single_source(message: str) -> tuple[Failure, str]:
     clauses = [clause for clause in re.split(r": (?!certificate)", message) if not _WRAPPING.search(clause)]
-    words = _NAME.sub("…", ": ".join(clauses))
+    error_text = _NAME.sub("…", ": ".join(clauses))
     for failure in _FAILURES:
-        if found := re.search(failure.pattern, words, re.IGNORECASE):
+        if error_match := re.search(failure.pattern, error_text, re.IGNORECASE):
             # The end of an error is nearest to its cause.
-            return failure, failure.text.format(line(clauses[-1]) if failure is UNREACHED else found[0])
+            return failure, failure.text.format(line(clauses[-1]) if failure is UNREACHED else error_match[0])
     return UNKNOWN, line("".join(clauses[-1:]))

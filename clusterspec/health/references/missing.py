@@ -1,4 +1,4 @@
-"""References that do not resolve. The finding is on what is missing, and names all that need it."""
+"""Find broken references. Each finding is about the missing object and lists the objects that need it."""
 
 from __future__ import annotations
 
@@ -29,9 +29,9 @@ KEY_NOT_FOUND = Rule(
 SERVICE_PORT_NOT_FOUND = Rule(
     "ServicePortNotFound",
     summary="A route, a webhook or a setting names a port that its Service does not have.",
-    remediation="Name a port of the Service, or add this one to it.",
-    failing="An Ingress leads to port 80 of a Service that has only 8080.",
-    harmless="A variable names another port of a headless Service, which is only a name for its pods.",
+    remediation="Use a port that the Service exposes, or add this port to the Service.",
+    failing="An Ingress points to port 80 of a Service that only exposes 8080.",
+    harmless="A variable uses an undeclared port of a headless Service, whose clients connect directly to the pods.",
     check="references",
     needs=("Service",),
     permanent=True,
@@ -39,26 +39,26 @@ SERVICE_PORT_NOT_FOUND = Rule(
 
 __all__ = ["Uses", "analyze", "covers", "lacks_port"]
 Uses = Sequence[tuple[Ref, Reference]]
-"""Who refers to an object, and how."""
+"""The objects that refer to a target, each with its reference."""
 _USERS_SHOWN = 5
-_MOST_NAMES_COMPARED = 2000
+_MAX_NAMES_COMPARED = 2000
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield what is referred to and does not exist, or lacks a key or a port."""
+    """Report referenced objects that do not exist, or that lack a referenced key or port."""
     for target, uses in snapshot.derived(References).to.items():
         item = snapshot.get(target)
         if snapshot.lacks(target):
-            if unmet := [use for use in uses if not _finds_volume_without_class(snapshot, *use)]:
-                yield _absent_object(snapshot, target, unmet)
+            if unmet := [use for use in uses if not _can_bind_static_volume(snapshot, *use)]:
+                yield _report_missing_object(snapshot, target, unmet)
         elif target.kind in {"Secret", "ConfigMap"} and "data" in item:
-            yield from _absent_keys(snapshot, target, item, uses)
+            yield from _check_keys(snapshot, target, item, uses)
         elif target.kind == "Service" and item:
-            yield from _absent_ports(target, item, uses)
+            yield from _check_ports(target, item, uses)
 
 
-def _finds_volume_without_class(snapshot: Snapshot, user: Ref, reference: Reference) -> bool:
-    """A class may be only the name by which a claim and a volume that was made by hand find each other."""
+def _can_bind_static_volume(snapshot: Snapshot, user: Ref, reference: Reference) -> bool:
+    """Whether a PVC can bind to a static volume by class name, which needs no StorageClass object."""
     classes_of_free_volumes = (
         part(volume, "spec").get("storageClassName")
         for volume in snapshot.of("PersistentVolume").values()
@@ -67,107 +67,121 @@ def _finds_volume_without_class(snapshot: Snapshot, user: Ref, reference: Refere
     return user.kind == "PersistentVolumeClaim" and reference.target.name in classes_of_free_volumes
 
 
-def _required(uses: Uses) -> Uses:
+def _filter_required(uses: Uses) -> Uses:
     return [(user, reference) for user, reference in uses if reference.need != "perhaps"]
 
 
-def _absent_object(snapshot: Snapshot, target: Ref, uses: Uses) -> Finding:
+def _report_missing_object(snapshot: Snapshot, target: Ref, uses: Uses) -> Finding:
     names = [ref.name for ref in snapshot.of(target.kind, target.namespace)]
     if target.kind.endswith("Class"):
         similar = names
-    elif len(names) < _MOST_NAMES_COMPARED:
+    elif len(names) < _MAX_NAMES_COMPARED:
         similar = difflib.get_close_matches(target.name, names, n=2, cutoff=0.75)
     else:
         similar = []
     elsewhere = [ref.namespace for ref in snapshot.of(target.kind) if ref.name == target.name]
-    message = f"it does not exist, but {_who_needs(uses)}"
+    message = f"it does not exist, but {_describe_users(uses)}"
     if similar:
         message += f"; there is {listed(similar)}"
     if elsewhere:
         message += f"; there is one of this name in {listed(elsewhere)}"
-    return _unmet(snapshot, NOT_FOUND, target, message, uses)
+    return _build_finding(snapshot, NOT_FOUND, target, message, uses)
 
 
-def _absent_keys(snapshot: Snapshot, target: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
+def _check_keys(snapshot: Snapshot, target: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
     keys = part(item, "data")
     if unmet := [
         (user, reference) for user, reference in uses if reference.key and reference.key not in keys
     ]:
-        unmet = _required(unmet) or unmet
-        wanted = listed(sorted({reference.key for _, reference in unmet}))
+        unmet = _filter_required(unmet) or unmet
+        missing_keys = listed(sorted({reference.key for _, reference in unmet}))
         present = f"it has only {listed(sorted(keys))}" if keys else "it is empty"
-        message = f"it has no key {wanted}, but {_who_needs(unmet)}; {present}"
-        yield _unmet(snapshot, KEY_NOT_FOUND, target, message, unmet)
+        message = f"it has no key {missing_keys}, but {_describe_users(unmet)}; {present}"
+        yield _build_finding(snapshot, KEY_NOT_FOUND, target, message, unmet)
 
 
-def _who_needs(uses: Uses) -> str:
-    uses = _required(uses) or uses
+def _describe_users(uses: Uses) -> str:
+    uses = _filter_required(uses) or uses
     user, reference = uses[0]
     others = len({other for other, _ in uses}) - 1
     also = f" (as {'does' if others == 1 else 'do'} {counted(others, 'other object')})" if others else ""
     return f"{user} needs it for {reference.where}{also}"
 
 
-def _unmet(snapshot: Snapshot, rule: Rule, target: Ref, message: str, uses: Uses) -> Finding:
-    """If all references are optional, the finding is only a suspect on the path of a failure."""
-    required = _required(uses)
-    named = required or uses
-    users = tuple(dict.fromkeys(user for user, _ in named))
-    makers = (*snapshot.derived(References).makers.get(target, ()), *filter(None, [owner(snapshot, target)]))
-    if makers:
-        remediation = f"Find out why it is not written: `{makers[0].kubectl('describe')}`"
+def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, uses: Uses) -> Finding:
+    """Build the finding for a broken reference. It is only a suspect if all references are optional."""
+    required = _filter_required(uses)
+    reported_uses = required or uses
+    users = tuple(dict.fromkeys(user for user, _ in reported_uses))
+    producers = (
+        *snapshot.derived(References).makers.get(target, ()),
+        *filter(None, [owner(snapshot, target)]),
+    )
+    if producers:
+        remediation = f"Find out why it is not written: `{producers[0].kubectl('describe')}`"
     else:
         remediation = f"{rule.remediation.removesuffix('.')} in {users[0]}."
     # The message has the first use.
-    further = named[1:_USERS_SHOWN]
+    other_uses = reported_uses[1:_USERS_SHOWN]
     return Finding.of(
         rule,
         target,
         message,
-        *(Evidence(str(user), f"refers to it in {reference.where}") for user, reference in further),
+        *(Evidence(str(user), f"refers to it in {reference.where}") for user, reference in other_uses),
         remediation=remediation,
         check=rule.check if required else "other",
         related=users,
-        because=makers,
+        because=producers,
         needed_by=dict.fromkeys(user for user, _ in uses),
-        latent=not any(reference.need == "now" or not _runs(snapshot, user) for user, reference in required),
+        latent=not any(
+            reference.need == "now" or not _is_running(snapshot, user) for user, reference in required
+        ),
         suspect=not required,
-        # A claim that names what does not exist has never been bound.
+        # A PVC that refers to a missing object has never been bound.
         since=created(snapshot.get(users[0])) if users[0].kind == "PersistentVolumeClaim" else "",
-        # What a controller writes may yet come.
-        permanent=rule is KEY_NOT_FOUND and not makers,
+        # A controller may still write the key.
+        permanent=rule is KEY_NOT_FOUND and not producers,
     )
 
 
-def _runs(snapshot: Snapshot, ref: Ref) -> bool:
+def _is_running(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
     ready = sum(is_ready(pod) for _, pod in snapshot.derived(Pods).alive(ref))
     return ready >= desired(ref, item) or condition(item, "Ready").get("status") == "True"
 
 
-def _offered_ports(service: JsonObject) -> list[str]:
+def _list_port_numbers_and_names(service: JsonObject) -> list[str]:
     ports = parts(service, "spec", "ports")
     return [str(value) for port in ports for value in (port["port"], port.get("name")) if value]
 
 
+def _describe_ports(service: JsonObject) -> str:
+    """List each port of a Service once, with its name: "8080 (http) and 9090"."""
+    descriptions: list[str] = []
+    for port in parts(service, "spec", "ports"):
+        number, name = str(port["port"]), port.get("name")
+        descriptions.append(f"{number} ({name})" if name and name != number else number)
+    return listed([*dict.fromkeys(descriptions)])
+
+
 def lacks_port(service: JsonObject, reference: Reference) -> bool:
     """Whether a reference names a port that its Service does not have."""
-    # A headless Service is only a name for its pods, on any port.
+    # Clients of a headless Service connect directly to its pods, on any port.
     direct = part(service, "spec").get("clusterIP") == "None" and reference.need == "perhaps"
-    offered = _offered_ports(service)
+    offered = _list_port_numbers_and_names(service)
     return bool(reference.port and offered) and str(reference.port) not in offered and not direct
 
 
-def _absent_ports(service: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
+def _check_ports(service: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
     for user, reference in uses:
         if lacks_port(item, reference):
             optional = reference.need == "perhaps"
             yield Finding.of(
                 SERVICE_PORT_NOT_FOUND,
                 user,
-                f"{reference.where} uses port {reference.port} of {service}, "
-                f"which has only {listed(_offered_ports(item))}",
-                remediation=f"Name a port of {service}, or add this one to it.",
+                f"{reference.where} points to port {reference.port}, "
+                f"but {service} only exposes {_describe_ports(item)}",
+                remediation=f"Use a port that {service} exposes, or add this port to the Service.",
                 check="other" if optional else None,
                 related=(service,),
                 suspect=optional,

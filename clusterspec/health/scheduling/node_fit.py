@@ -22,9 +22,9 @@ STATE_TAINTS = (
     "karpenter.sh/",
     "ToBeDeletedByClusterAutoscaler",
 )
-"""The beginnings of taints that tell the state of a node, and no decision about its use."""
+"""Prefixes of taints that reflect a node's state rather than an administrator's decision."""
 CONTROL_PLANE_ROLES = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
-"""The two that Kubernetes itself has used; `node_roles` knows the others."""
+"""The role labels that upstream Kubernetes has used; `nodes.roles` recognizes the others."""
 # ebs.csi.aws.com/agent-not-ready
 _NOT_STARTED = re.compile(r"(?i)not-?ready$|uninitialized$")
 _CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}
@@ -36,13 +36,13 @@ def node_of(pod: JsonObject) -> Ref:
 
 
 def claims_of(namespace: str, spec: JsonObject) -> list[Ref]:
-    """Return the claims among the volumes of a pod's specification."""
+    """Return the PVCs among the volumes of a pod spec."""
     names = (part(volume, "persistentVolumeClaim").get("claimName") for volume in parts(spec, "volumes"))
     return [Ref("PersistentVolumeClaim", namespace, name) for name in names if name]
 
 
 def volume_of(snapshot: Snapshot, claim: Ref) -> Ref:
-    """Return the volume of a claim; its name is "" if the claim has none."""
+    """Return a PVC's PersistentVolume; its name is "" if the PVC is unbound."""
     return Ref("PersistentVolume", "", part(snapshot.get(claim), "spec").get("volumeName", ""))
 
 
@@ -56,38 +56,40 @@ def homes(snapshot: Snapshot, volume: Ref) -> list[Ref]:
 
 def selected(snapshot: Snapshot, spec: JsonObject) -> list[Ref]:
     """Return the nodes that match the nodeSelector and the node affinity of a pod, whatever their taints."""
-    wishes = {field: part(spec, field) for field in ("nodeSelector", "affinity")}
+    constraints = {field: part(spec, field) for field in ("nodeSelector", "affinity")}
     return [
         ref
         for ref, node in snapshot.of("Node").items()
-        if not any(objections(wishes, {"metadata": node["metadata"]}))
+        if not any(objections(constraints, {"metadata": node["metadata"]}))
     ]
 
 
 def eligible(snapshot: Snapshot, namespace: str, spec: JsonObject) -> list[Ref]:
     """Return the selected nodes from which all volumes of a pod can be used."""
-    places = [set(homes(snapshot, volume_of(snapshot, claim))) for claim in claims_of(namespace, spec)]
-    return [node for node in selected(snapshot, spec) if all(node in nodes for nodes in places)]
+    nodes_per_volume = [
+        set(homes(snapshot, volume_of(snapshot, claim))) for claim in claims_of(namespace, spec)
+    ]
+    return [node for node in selected(snapshot, spec) if all(node in nodes for nodes in nodes_per_volume)]
 
 
 def would_take(node: JsonObject, spec: JsonObject) -> bool:
-    """Whether the taints and the size of a node would let a pod run there, if the node were open and empty."""
+    """Whether the taints and the size of a node would let a pod run there, if the node were schedulable and empty."""
     return not deliberate_taints(node, spec) and has_room(node, spec)
 
 
 def tolerates_all(node: JsonObject, spec: JsonObject) -> bool:
-    """Whether no taint keeps a pod off a node, not even one of its state."""
-    return not _untolerated(node, spec)
+    """Whether a pod tolerates all of a node's taints, including state taints."""
+    return not _list_untolerated_taints(node, spec)
 
 
 def deliberate_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
-    """Return the taints that somebody has given a node, and that keep a pod off it."""
-    return [taint for taint in _untolerated(node, spec) if not tells_state(taint["key"])]
+    """Return the administrator-set taints that keep a pod off a node."""
+    return [taint for taint in _list_untolerated_taints(node, spec) if not tells_state(taint["key"])]
 
 
 def state_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
-    """Return the taints that tell the state of a node, and that keep a pod off it."""
-    return [taint for taint in _untolerated(node, spec) if tells_state(taint["key"])]
+    """Return the state taints, such as not-ready, that keep a pod off a node."""
+    return [taint for taint in _list_untolerated_taints(node, spec) if tells_state(taint["key"])]
 
 
 def tells_state(key: str) -> bool:
@@ -96,7 +98,7 @@ def tells_state(key: str) -> bool:
 
 
 def closed_since(node: JsonObject, spec: JsonObject) -> str | None:
-    """Return since when a cordon or its state has kept a pod off a node: "" if unknown, None if the node is open."""
+    """Return since when a cordon or node state has excluded a pod: "" if unknown, None if schedulable."""
     ready = condition(node, "Ready")
     times = [taint.get("timeAdded") or "" for taint in state_taints(node, spec)]
     if ready.get("status") != "True":
@@ -106,7 +108,7 @@ def closed_since(node: JsonObject, spec: JsonObject) -> str | None:
     return min(filter(None, times), default="") if times else None
 
 
-def _untolerated(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
+def _list_untolerated_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
     return [taint for taint in parts(node, "spec", "taints") if not _is_tolerated(taint, spec)]
 
 

@@ -1,4 +1,4 @@
-"""Why a pod has no node."""
+"""Explain why a pod has not been scheduled."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ UNSCHEDULABLE = Rule(
     "Unschedulable",
     summary="The scheduler finds no node for a pod.",
     remediation="",
-    failing="Every node that takes pods lacks the memory that a pod requests.",
+    failing="Every schedulable node lacks the memory that a pod requests.",
     harmless="A pod has waited for its new volume for ten seconds.",
     check="workloads",
     grace=45,
@@ -30,7 +30,7 @@ UNSCHEDULABLE = Rule(
 )
 NOT_SCHEDULED = Rule(
     "NotScheduled",
-    summary="A pod has no node, and its scheduler has said nothing of it.",
+    summary="A pod is not scheduled, and its scheduler has not reported a reason.",
     remediation="Start this scheduler, or correct schedulerName.",
     failing="A pod names a scheduler that does not run.",
     harmless="The pod is five seconds old.",
@@ -41,7 +41,7 @@ NOT_SCHEDULED = Rule(
 SCHEDULING_GATED = Rule(
     "SchedulingGated",
     summary="A scheduling gate has held back a pod of a workload for an hour.",
-    remediation="Look at the controller that is to remove the gate.",
+    remediation="Check the controller that should remove the gate.",
     failing="The pod of a Deployment has been gated for a day.",
     harmless="The pod of a Job waits in a queue.",
     check="workloads",
@@ -51,8 +51,9 @@ SCHEDULING_GATED = Rule(
 )
 SCHEDULER_DOWN = Rule(
     "SchedulerDown",
-    summary="The cluster's scheduler looks at no new pod.",
-    remediation="Check that kube-scheduler runs and leads: `kubectl get lease kube-scheduler -n kube-system -o yaml`",
+    summary="The default scheduler is not processing new pods.",
+    remediation="Check that kube-scheduler is running and has a leader: `kubectl get lease kube-scheduler -n "
+    "kube-system -o yaml`",
     failing="The pods of two Deployments have had no condition PodScheduled for ten minutes.",
     harmless="The only such pod is five seconds old.",
     check="workloads",
@@ -62,37 +63,39 @@ SCHEDULER_DOWN = Rule(
 
 __all__ = ["SCHEDULER", "adrift", "homes", "unscheduled"]
 SCHEDULER = Ref("Lease", "kube-system", "kube-scheduler")
-"""Stands for the cluster's own scheduler, which may be several pods or none."""
+"""Represents the default scheduler, which may run as several pods or outside the cluster."""
 _DEFAULT_SCHEDULER = "default-scheduler"
 
 
 def unscheduled(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) -> Iterator[Finding]:
     """Yield why a pod has no node."""
-    said = condition(pod, "PodScheduled")
-    if not said:
-        yield from _not_looked_at(snapshot, workload, ref, pod)
-    elif said.get("reason") == "SchedulingGated":
-        since = said.get("lastTransitionTime") or created(pod)
+    scheduled_condition = condition(pod, "PodScheduled")
+    if not scheduled_condition:
+        yield from _report_unprocessed_pod(snapshot, workload, ref, pod)
+    elif scheduled_condition.get("reason") == "SchedulingGated":
+        since = scheduled_condition.get("lastTransitionTime") or created(pod)
         may_be_queued = part(pod, "spec").get("restartPolicy", "Always") != "Always"
         gates = listed([gate["name"] for gate in parts(pod, "spec", "schedulingGates")])
         yield Finding.of(
             SCHEDULING_GATED,
             workload,
             f"pod {ref.name} is held back by the scheduling gate {gates}".strip(),
-            of_condition(ref, said),
+            of_condition(ref, scheduled_condition),
             related=(ref,),
             young=may_be_queued or snapshot.age(since) < SCHEDULING_GATED.grace,
             since=since,
         )
     else:
-        yield _rejected(snapshot, workload, ref, said)
+        yield _report_unschedulable_pod(snapshot, workload, ref, scheduled_condition)
 
 
-def _not_looked_at(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) -> Iterator[Finding]:
+def _report_unprocessed_pod(
+    snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject
+) -> Iterator[Finding]:
     spec, since = part(pod, "spec"), created(pod)
     young = snapshot.age(since) < NOT_SCHEDULED.grace
     scheduler = spec.get("schedulerName") or _DEFAULT_SCHEDULER
-    message = f"the scheduler {scheduler} has not looked at pod {ref.name}"
+    message = f"the scheduler {scheduler} has not processed pod {ref.name}"
     # The scheduler writes nothing while it waits for a volume on the node that it has chosen.
     because = [claim for claim in node_fit.claims_of(ref.namespace, spec) if _is_awaited(snapshot.get(claim))]
     remediation = None
@@ -107,7 +110,7 @@ def _not_looked_at(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject)
         yield Finding.of(
             SCHEDULER_DOWN,
             SCHEDULER,
-            f"the scheduler has looked at no new pod since {since or 'some time ago'}",
+            f"the scheduler has processed no new pod since {since or 'some time ago'}",
             related=(workload,),
             because=snapshot.derived(Pods).labelled("kube-system", {"component": "kube-scheduler"}),
             needed_by=(workload,),
@@ -135,7 +138,10 @@ def _has_scheduled_since(snapshot: Snapshot, since: str) -> bool:
 
 
 def _seconds_since_last_decision(snapshot: Snapshot) -> float:
-    """Of the default scheduler. The kubelet writes the same condition for pods that came with a node."""
+    """Return the age of the newest pod that the default scheduler has processed.
+
+    Static pods are excluded, because the kubelet sets PodScheduled on them.
+    """
     decided = (
         created(pod)
         for pod in snapshot.of("Pod").values()
@@ -147,24 +153,28 @@ def _seconds_since_last_decision(snapshot: Snapshot) -> float:
     return snapshot.age(max(decided, default=""))
 
 
-def _rejected(snapshot: Snapshot, workload: Ref, ref: Ref, said: JsonObject) -> Finding:
-    spec, since = part(snapshot.get(ref), "spec"), said.get("lastTransitionTime") or ""
+def _report_unschedulable_pod(
+    snapshot: Snapshot, workload: Ref, ref: Ref, scheduled_condition: JsonObject
+) -> Finding:
+    spec, since = part(snapshot.get(ref), "spec"), scheduled_condition.get("lastTransitionTime") or ""
     eligible = node_fit.eligible(snapshot, ref.namespace, spec)
-    verdict = obstacles.verdict(snapshot, ref.namespace, spec, line(said.get("message")), since)
+    verdict = obstacles.verdict(
+        snapshot, ref.namespace, spec, line(scheduled_condition.get("message")), since
+    )
     obstacle, closed = verdict.obstacle, verdict.closed
     claims = node_fit.claims_of(ref.namespace, spec)
-    local = [claim for claim in claims if _node_affinity(snapshot, claim)]
-    apart = bool(node_fit.selected(snapshot, spec)) and not eligible
-    conflict = apart or (obstacle is obstacles.VOLUME and not closed)
+    local_pvcs = [claim for claim in claims if _node_affinity(snapshot, claim)]
+    is_volume_elsewhere = bool(node_fit.selected(snapshot, spec)) and not eligible
+    conflict = is_volume_elsewhere or (obstacle is obstacles.VOLUME and not closed)
 
     facts = [*(verdict.facts or ["the scheduler gives no reason"])]
-    facts += (_where_volume_is(snapshot, claim) for claim in local)
+    facts += (_describe_volume_location(snapshot, claim) for claim in local_pvcs)
     if obstacle is obstacles.ROOM:
-        facts += _requests(spec, verdict.facts)
+        facts += _describe_requests(spec, verdict.facts)
     if conflict:
         remediation = obstacles.VOLUME.remediation
     elif closed:
-        remediation = f"Find out why it takes no pods: `{closed[0].kubectl('describe')}`"
+        remediation = f"Find out why the node is unschedulable: `{closed[0].kubectl('describe')}`"
     else:
         remediation = obstacle.remediation or f"Read its Events: `{ref.kubectl('describe')}`"
 
@@ -176,23 +186,23 @@ def _rejected(snapshot: Snapshot, workload: Ref, ref: Ref, said: JsonObject) -> 
         and obstacle is obstacles.ROOM
         and any(node_fit.would_take(snapshot.get(node), spec) for node in eligible)
     )
-    may_pass = (
+    may_be_transient = (
         obstacle is obstacles.CLAIM or queues or any("deletionTimestamp" in metadata for metadata in siblings)
     )
     return Finding.of(
         VOLUME_NODE_CONFLICT if conflict else UNSCHEDULABLE,
         workload,
-        f"no node takes pod {ref.name}: {'; '.join(facts)}",
-        of_condition(ref, said),
+        f"no node can run pod {ref.name}: {'; '.join(facts)}",
+        of_condition(ref, scheduled_condition),
         remediation=remediation,
-        related=(ref, *local, *(node_fit.volume_of(snapshot, claim) for claim in local)),
+        related=(ref, *local_pvcs, *(node_fit.volume_of(snapshot, claim) for claim in local_pvcs)),
         because=claims if obstacle is obstacles.CLAIM else closed,
-        young=may_pass and snapshot.age(since) < UNSCHEDULABLE.grace,
+        young=may_be_transient and snapshot.age(since) < UNSCHEDULABLE.grace,
         since=since,
     )
 
 
-def _requests(spec: JsonObject, facts: Sequence[str]) -> Iterator[str]:
+def _describe_requests(spec: JsonObject, facts: Sequence[str]) -> Iterator[str]:
     words = " ".join(facts).replace(",", " ").split()
     for container in parts(spec, "containers"):
         for resource, amount in part(container, "resources", "requests").items():
@@ -204,7 +214,7 @@ def _node_affinity(snapshot: Snapshot, claim: Ref) -> JsonObject:
     return part(snapshot.get(node_fit.volume_of(snapshot, claim)), "spec", "nodeAffinity", "required")
 
 
-def _where_volume_is(snapshot: Snapshot, claim: Ref) -> str:
+def _describe_volume_location(snapshot: Snapshot, claim: Ref) -> str:
     volume = node_fit.volume_of(snapshot, claim)
     if nodes := homes(snapshot, volume):
         return f"{volume} of {claim} is on {listed([node.name for node in nodes])}"

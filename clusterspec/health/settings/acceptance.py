@@ -1,4 +1,4 @@
-"""Findings can be accepted, by object and reason or by patterns of them, with a reason and an end date."""
+"""Match findings against ``[[accepted]]`` entries, each of which has a justification and an expiry date."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 
 ACCEPTED = "an accepted finding"
-"""The name of its observation in the record of a run."""
+"""The observation name under which a run records an accepted finding."""
 F = TypeVar("F", bound=Finding)
 
 
@@ -22,34 +22,34 @@ class Acceptance(Protocol):
 
     @property
     def object(self) -> str:
-        """As a finding prints it: "Deployment shop/wiki". A ``*`` stands for any text."""
+        """The object as findings print it, such as "Deployment shop/wiki". ``*`` matches any text."""
         ...
 
     @property
     def finding(self) -> str:
-        """The reason of the finding: "CrashLoopBackOff"; likewise."""
+        """The finding's reason, such as "CrashLoopBackOff". ``*`` matches any text."""
         ...
 
     @property
     def reason(self) -> str:
-        """Why the owner accepts it."""
+        """The justification for accepting the finding."""
         ...
 
     @property
     def expires(self) -> date:
-        """The last day on which it is accepted."""
+        """The last day on which the entry applies."""
         ...
 
 
 @dataclass(frozen=True)
 class Sorted(Generic[F]):
-    """Findings by what they mean for a verdict.
+    """Findings grouped by their effect on the verdict.
 
     Attributes:
-        open: what counts.
-        accepted: each with why and until when, as a line of text.
-        warnings: what is shown and does not count.
-        matched: the `label` of each entry that has matched a finding, also after its date.
+        open: findings that fail the check.
+        accepted: accepted findings, each with its justification and expiry date as text.
+        warnings: findings that are shown but do not fail the check.
+        matched: the label of each entry that matched a finding, including expired entries.
 
     """
 
@@ -65,13 +65,13 @@ def label(entry: Acceptance) -> str:
 
 
 @cache
-def _pieces(pattern: str) -> list[str]:
+def _split_pattern(pattern: str) -> list[str]:
     return " ".join(pattern.split()).split("*")
 
 
-def _fits(text: str, pattern: str) -> bool:
-    """The first place of each piece is as good as any later one, so nothing is tried twice."""
-    first, *rest = _pieces(pattern)
+def _matches_pattern(text: str, pattern: str) -> bool:
+    """Whether text matches a ``*`` pattern. Taking each piece's first occurrence avoids backtracking."""
+    first, *rest = _split_pattern(pattern)
     if not rest or not text.startswith(first):
         return text == first and not rest
     position = len(first)
@@ -89,26 +89,26 @@ def matching(
 
     rule: by default the one that has this reason. slug: identifies the known issue, if the finding is one.
     """
-    entries = [entry for entry in acceptances if _fits(subject, entry.object)]
+    entries = [entry for entry in acceptances if _matches_pattern(subject, entry.object)]
     if not entries:
         return []
     reasons = catalogue.list_names(reason, rule, slug)
-    entries = [entry for entry in entries if any(_fits(name, entry.finding) for name in reasons)]
+    entries = [entry for entry in entries if any(_matches_pattern(name, entry.finding) for name in reasons)]
     return sorted(entries, key=lambda entry: entry.expires, reverse=True)
 
 
 def why_accepted(entry: Acceptance) -> str:
-    """Return why and until when, as a line of text."""
+    """Return an entry's expiry date and justification as one line."""
     return f"accepted until {entry.expires}: {entry.reason}"
 
 
-def accept(found: Iterable[F], acceptances: Iterable[Acceptance], today: date) -> Sorted[F]:
-    """Set apart the accepted findings. One whose acceptance has ended is open, and its message says so."""
+def accept(findings: Iterable[F], acceptances: Iterable[Acceptance], today: date) -> Sorted[F]:
+    """Separate accepted findings from open ones. An expired acceptance is noted in the open finding."""
     acceptances = tuple(acceptances)
     still_open: list[F] = []
     accepted: list[tuple[F, str]] = []
     matched = set[str]()
-    for finding in found:
+    for finding in findings:
         entries = matching(str(finding.object), finding.reason, acceptances, finding.rule, finding.slug)
         matched.update(map(label, entries))
         if not entries:

@@ -1,4 +1,4 @@
-"""Settings that put a program's data on no volume. A snapshot has their names, and not their paths."""
+"""Find settings that store data outside any volume. A snapshot keeps their names, but not the paths."""
 
 from __future__ import annotations
 
@@ -10,41 +10,45 @@ from itertools import pairwise
 from clusterspec.jsonobjects import JsonObject, tables
 
 FIELD = "dataOnNoVolume"
-"""Of a workload's container in a snapshot: these variables and options."""
+"""Field added to a scrubbed container: the variables and options that point outside its volumes."""
 DATABASE = re.compile(
     r"(?i)PGDATA|--dbpath|--storage\.tsdb\.path|.*(?:\b|_)(?:db|database|sqlite3?)[_.-]+(?:file|path|ur[il])"
 )
 _DATA = re.compile(
     r"(?i).*(?:\b|_)(?:(?:data|storage|uploads?)[_.-]?(?:dir(?:ectory)?|folder|path)|paths_data)"
 )
-_NOT_MEANT_TO_LAST = re.compile(
+_DISPOSABLE_DATA = re.compile(
     r"(?i)cache|(?:temp|tmp)[_.-]|geo|mmdb|static|seed|sample|test|schema|/(?:usr/share|run|dev)/"
 )
-"""What a program makes again, or only reads from its image."""
+"""Matches data that a program regenerates, or only reads from its image."""
 _PATH = re.compile(r"(?:sqlite\w*:///|file:(?://)?)?(/[^\s$?]*)(?:\?.*)?")
 
 
 def unmounted(container: JsonObject) -> list[str]:
-    """Return the settings that name a place for data, unless one of them leads to a volume or has one below it."""
-    mounts = [_folder(str(mount.get("mountPath"))) for mount in tables(container.get("volumeMounts"))]
-    places = {
-        name: _folder(path[1])
-        for name, value in _settings(container)
+    """Return a container's data path settings, unless any of those paths overlaps a volume mount."""
+    mounts = [
+        _normalize_directory(str(mount.get("mountPath"))) for mount in tables(container.get("volumeMounts"))
+    ]
+    data_paths = {
+        name: _normalize_directory(path[1])
+        for name, value in _list_settings(container)
         if (path := _PATH.fullmatch(value))
         and (DATABASE.fullmatch(name) or _DATA.fullmatch(name))
-        and not _NOT_MEANT_TO_LAST.search(f"{name} {value}")
+        and not _DISPOSABLE_DATA.search(f"{name} {value}")
     }
     mounted = any(
-        place.startswith(mount) or mount.startswith(place) for place in places.values() for mount in mounts
+        data_path.startswith(mount) or mount.startswith(data_path)
+        for data_path in data_paths.values()
+        for mount in mounts
     )
-    return [] if mounted else [*places]
+    return [] if mounted else [*data_paths]
 
 
-def _folder(path: str) -> str:
+def _normalize_directory(path: str) -> str:
     return posixpath.join(posixpath.normpath(path), "")
 
 
-def _settings(container: JsonObject) -> Iterator[tuple[str, str]]:
+def _list_settings(container: JsonObject) -> Iterator[tuple[str, str]]:
     yield from (
         (str(variable.get("name")), str(variable.get("value"))) for variable in tables(container.get("env"))
     )

@@ -1,4 +1,4 @@
-"""Claims that are bound, and no longer have their data."""
+"""Find Bound PVCs that no longer have their data."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from clusterspec.jsonobjects import table
 
 VOLUME_DATA_GONE = Rule(
     "VolumeDataGone",
-    summary="A claim is bound, but the driver of its volume has that volume no longer.",
-    remediation="Keep the disks as they are, and look there and in your backups for its data.",
-    failing="Longhorn lists its Volumes, and that of a bound claim is not among them.",
+    summary="A PVC is Bound, but its volume no longer exists in the CSI driver.",
+    remediation="Do not modify the disks. Search them and your backups for the data.",
+    failing="The Longhorn Volume of a Bound PVC does not exist.",
     harmless="Longhorn's Volumes were not read.",
     check="backups",
     grace=60,
@@ -29,51 +29,52 @@ VOLUME_DATA_GONE = Rule(
 )
 CLAIM_MADE_ANEW = Rule(
     "ClaimMadeAnew",
-    summary="A claim was made anew while its former volume lies Released; a problem if it was not filled again.",
-    remediation="Look whether the claim has its data; if not, bind a claim to the former volume.",
-    failing="A claim was pruned and applied again, and its application has started on a new volume.",
-    harmless="The new claim was filled from a snapshot.",
+    summary="A PVC was recreated, and its previous volume is Released. This is a warning unless the data is "
+    "known not to have been restored.",
+    remediation="Check whether the PVC has its data. If not, bind a PVC to the previous volume.",
+    failing="A PVC was pruned and applied again, and its application has started on a new volume.",
+    harmless="The new PVC was restored from a snapshot.",
     check="backups",
     level="warning",
     needs=("PersistentVolume", "PersistentVolumeClaim"),
     permanent=True,
 )
 
-_OBJECTS_OF_DRIVERS = {
+_VOLUME_KIND_BY_DRIVER = {
     "driver.longhorn.io": ("longhorn.io", "Volume"),
     "zfs.csi.openebs.io": ("zfs.openebs.io", "ZFSVolume"),
 }
-"""The drivers that keep an object for each volume, which has the name of its handle."""
+"""CSI drivers that keep one custom resource per volume, named after the volume handle."""
 
 
 def analyze_further(snapshot: Snapshot, _known: object) -> Iterator[Finding]:
-    """Yield the claims whose data is gone."""
+    """Yield the PVCs whose data is gone."""
     for ref, volume in snapshot.of("PersistentVolume").items():
         claim = claim_of(volume)
-        item = snapshot.get(claim)
-        if table(item, "status").get("phase") != "Bound" or is_scratch(snapshot, claim):
+        manifest = snapshot.get(claim)
+        if table(manifest, "status").get("phase") != "Bound" or is_scratch(snapshot, claim):
             continue
         if volume_of(snapshot, claim) == ref:
-            yield from _without_object(snapshot, claim, ref)
+            yield from _check_driver_volume(snapshot, claim, ref)
         elif table(volume, "status").get("phase") == "Released":
-            yield from _made_anew(snapshot, claim, ref)
+            yield from _check_recreated_pvc(snapshot, claim, ref)
 
 
-def _of_drivers(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]]:
-    found: dict[tuple[str, str], list[Ref]] = {kind: [] for kind in _OBJECTS_OF_DRIVERS.values()}
-    for ref, item in snapshot.objects.items():
-        if (kind := group_kind(item)) in found:
-            found[kind].append(ref)
-    return found
+def _index_driver_volumes(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]]:
+    refs_by_kind: dict[tuple[str, str], list[Ref]] = {kind: [] for kind in _VOLUME_KIND_BY_DRIVER.values()}
+    for ref, manifest in snapshot.objects.items():
+        if (kind := group_kind(manifest)) in refs_by_kind:
+            refs_by_kind[kind].append(ref)
+    return refs_by_kind
 
 
-def _without_object(snapshot: Snapshot, claim: Ref, ref: Ref) -> Iterator[Finding]:
+def _check_driver_volume(snapshot: Snapshot, claim: Ref, ref: Ref) -> Iterator[Finding]:
     csi = table(snapshot.get(ref), "spec", "csi")
-    kind, handle = _OBJECTS_OF_DRIVERS.get(str(csi.get("driver"))), csi.get("volumeHandle")
+    kind, handle = _VOLUME_KIND_BY_DRIVER.get(str(csi.get("driver"))), csi.get("volumeHandle")
     if kind is None or not handle:
         return
-    present = snapshot.derived(_of_drivers)[kind]
-    # A driver has all of them in its own namespace.
+    present = snapshot.derived(_index_driver_volumes)[kind]
+    # A driver keeps all its volume objects in its own namespace.
     are_listed = snapshot.knows(kind[1], present[0].namespace) if present else snapshot.knows(kind[1])
     if are_listed and all(other.name != handle for other in present):
         yield Finding.of(
@@ -85,35 +86,35 @@ def _without_object(snapshot: Snapshot, claim: Ref, ref: Ref) -> Iterator[Findin
         )
 
 
-def _made_anew(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterator[Finding]:
-    item, old, new = snapshot.get(claim), snapshot.get(former), snapshot.get(volume_of(snapshot, claim))
+def _check_recreated_pvc(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterator[Finding]:
+    manifest, old, new = snapshot.get(claim), snapshot.get(former), snapshot.get(volume_of(snapshot, claim))
     is_retained = table(old, "spec").get("persistentVolumeReclaimPolicy") == "Retain"
     former_uid = str(table(old, "spec", "claimRef").get("uid") or "")
-    is_another = not former_uid or former_uid != uid_of(item)
-    # A volume that is older than its claim was chosen for what it has.
-    is_new = bool(new) and created(old) < created(item) <= created(new)
-    if not (is_retained and is_another and is_new) or _is_passing(snapshot, claim):
+    is_another = not former_uid or former_uid != uid_of(manifest)
+    # A volume that is older than its PVC was deliberately chosen for its data.
+    is_new = bool(new) and created(old) < created(manifest) <= created(new)
+    if not (is_retained and is_another and is_new) or _is_temporary(snapshot, claim):
         return
     evidence = emptiness.evidence(snapshot, claim, old)
-    was_filled = emptiness.has_a_source(item) and not emptiness.restores_nothing(snapshot, claim)
+    was_filled = emptiness.has_a_source(manifest) and not emptiness.restores_nothing(snapshot, claim)
     if emptiness.is_same_place(new, old) or (was_filled and not evidence):
         return
     state = evidence or "the objects do not show whether its data was restored"
     yield Finding.of(
         CLAIM_MADE_ANEW,
         claim,
-        f"it was made anew at {created(item)}, and its former volume, {former}, is Released; {state}",
+        f"it was recreated at {created(manifest)}, and its former volume, {former}, is Released; {state}",
         # A replica gets its data from its peers.
         level="problem" if evidence and not _has_peers(snapshot, claim) else "warning",
         related=(former,),
-        since=created(item),
+        since=created(manifest),
     )
 
 
-def _is_passing(snapshot: Snapshot, claim: Ref) -> bool:
-    above = owner(snapshot, claim)
+def _is_temporary(snapshot: Snapshot, claim: Ref) -> bool:
+    owner_ref = owner(snapshot, claim)
     is_deleted = "deletionTimestamp" in snapshot.get(claim)["metadata"]
-    return is_deleted or is_made_by_a_tool(snapshot, claim) or bool(above and above.kind == "Pod")
+    return is_deleted or is_made_by_a_tool(snapshot, claim) or bool(owner_ref and owner_ref.kind == "Pod")
 
 
 def _has_peers(snapshot: Snapshot, claim: Ref) -> bool:

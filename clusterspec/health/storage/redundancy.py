@@ -1,4 +1,4 @@
-"""Replicated storage that is degraded, by the entries of ``redundancy.toml``."""
+"""Detect degraded replicated storage, as described in ``redundancy.toml``."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.health.snapshot import Snapshot
 
 STORAGE_DEGRADED = Rule(
     "StorageDegraded",
-    summary="Replicated storage has fewer copies than it should, so the next node may have the last one.",
+    summary="Replicated storage is degraded, so the next node to be drained may hold the last replica.",
     remediation=f"Wait until it has recovered: {DESCRIBE}",
     failing="Ceph reports `PG_DEGRADED`.",
     harmless="Ceph only warns of a daemon that crashed last week.",
@@ -25,25 +25,25 @@ STORAGE_DEGRADED = Rule(
 
 
 @cache
-def _entries() -> list[descriptions.Entry]:
-    with_general = descriptions.load([Path(__file__).with_suffix(".toml")])
-    return [entry for entry in with_general if entry not in descriptions.load()]
+def _load_entries() -> list[descriptions.Entry]:
+    all_entries = descriptions.load([Path(__file__).with_suffix(".toml")])
+    return [entry for entry in all_entries if entry not in descriptions.load()]
 
 
 @cache
-def _entries_about(group: str, kind: str) -> list[descriptions.Entry]:
-    return [entry for entry in _entries() if entry.is_about(group, kind)]
+def _find_entries(group: str, kind: str) -> list[descriptions.Entry]:
+    return [entry for entry in _load_entries() if entry.is_about(group, kind)]
 
 
 def is_replicated_storage(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether an object is of a kind that says when it is degraded."""
-    return bool(_entries_about(*group_kind(snapshot.get(ref))))
+    """Whether ``redundancy.toml`` describes how this kind of object reports degradation."""
+    return bool(_find_entries(*group_kind(snapshot.get(ref))))
 
 
 def degraded(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield each degraded object once."""
     for ref, item in snapshot.objects.items():
-        entries = (entry for entry in _entries_about(*group_kind(item)) if entry.holds_for(snapshot, item))
+        entries = (entry for entry in _find_entries(*group_kind(item)) if entry.holds_for(snapshot, item))
         if entry := next(entries, None):
             quoted = "; ".join(
                 str(value) for path in entry.quote for value in descriptions.values_at(item, path)

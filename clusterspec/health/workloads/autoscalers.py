@@ -1,4 +1,4 @@
-"""HorizontalPodAutoscalers that want more pods than they may start."""
+"""Find HorizontalPodAutoscalers that are limited by maxReplicas."""
 
 from __future__ import annotations
 
@@ -16,27 +16,27 @@ AUTOSCALER_AT_MAXIMUM = Rule(
     "AutoscalerAtMaximum",
     summary="A HorizontalPodAutoscaler needs more pods than its maximum allows.",
     remediation="Find out why the pods are busy; if the load is real, raise maxReplicas or their requests.",
-    failing="It has had all 3 pods for an hour, and they use twice their request of CPU.",
-    harmless="It is held by its minimum, for which it has `ScalingLimited=True` too.",
+    failing="An autoscaler has been at its maximum of 3 pods for an hour, and they use twice their CPU request.",
+    harmless="The autoscaler is at minReplicas, which also sets `ScalingLimited=True`.",
     check="conditions",
     level="warning",
     grace=120,
     needs=("HorizontalPodAutoscaler",),
 )
 
-_ALL_OF_THE_REQUEST = 100
+_FULL_UTILIZATION_PERCENT = 100
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield those that their maximum holds back."""
-    for ref, item in snapshot.of("HorizontalPodAutoscaler").items():
-        spec, limited = table(item, "spec"), condition(item, "ScalingLimited")
-        # The same condition tells of the minimum, and of a limit on the speed of scaling.
+    """Report autoscalers that need more pods than maxReplicas allows."""
+    for ref, autoscaler in snapshot.of("HorizontalPodAutoscaler").items():
+        spec, limited = table(autoscaler, "spec"), condition(autoscaler, "ScalingLimited")
+        # ScalingLimited is also set for minReplicas and for scaling rate limits.
         if (limited.get("status"), limited.get("reason")) != ("True", "TooManyReplicas"):
             continue
-        utilization = _utilization(item)
+        utilization = _read_utilization(autoscaler)
         is_pinned = spec.get("minReplicas", 1) == spec.get("maxReplicas")
-        if is_pinned and max(utilization.values(), default=0) <= _ALL_OF_THE_REQUEST:
+        if is_pinned and max(utilization.values(), default=0) <= _FULL_UTILIZATION_PERCENT:
             continue
         target, since = table(spec, "scaleTargetRef"), limited.get("lastTransitionTime") or ""
         used = listed(
@@ -54,7 +54,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         )
 
 
-def _utilization(autoscaler: JsonObject) -> dict[str, int]:
+def _read_utilization(autoscaler: JsonObject) -> dict[str, int]:
     """Return the pods' use of each resource, in per cent of their requests."""
     resources = (
         table(metric, "resource") or table(metric, "containerResource")
