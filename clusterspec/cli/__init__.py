@@ -1,7 +1,7 @@
-"""The command ``clusterspec``.
+"""The ``clusterspec`` command.
 
-Each subcommand is a module with ``add(commands)``, which declares it by ``parsing.command``. All of them are imported
-for ``--help``, so they import the rest of the project only inside the function that runs.
+Each subcommand is a module whose ``add(commands)`` registers it with ``parsing.command``. ``--help`` imports all of
+these modules, so they import the rest of the project lazily, inside their handlers.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ GROUPS = {
     "that need no cluster": ("explain", "report", "decisions"),
     "that need root, on Linux": ("lab",),
 }
-"""The modules of the subcommands, by what they need, in the order of ``--help``."""
+"""The subcommand modules, grouped by prerequisite, in the order in which ``--help`` lists them."""
 COMMANDS = tuple(name for names in GROUPS.values() for name in names)
 _SHELLS = ("bash", "fish", "zsh")
 
@@ -42,7 +42,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
         argcomplete.autocomplete(parser(), always_complete_options=False)
     typed = sys.argv[1:] if arguments is None else list(arguments)
-    # To declare all of them takes longer than many a command.
+    # Register only the requested subcommand: registering all takes longer than many commands run.
     named = [name for name in COMMANDS if typed[:1] == [name.replace("_", "-")]]
     try:
         given = _parser_of(named or COMMANDS).read(typed)
@@ -53,14 +53,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 
 def parser() -> parsing.Parser:
-    """The parser of all subcommands."""
+    """Build the parser with all subcommands."""
     return _parser_of(COMMANDS)
 
 
 def _parser_of(modules: Sequence[str]) -> parsing.Parser:
     made = parsing.Parser(
         prog="clusterspec",
-        description="Says what is broken in a Kubernetes cluster, why, and what to do next.\n"
+        description="Reports what is broken in a Kubernetes cluster, why, and what to do next.\n"
         "Begin with `clusterspec check`: it needs only your kubeconfig, and changes nothing.\n"
         "Without a cluster, try `clusterspec check --snapshot example`.",
         epilog=output.table(),
@@ -70,7 +70,7 @@ def _parser_of(modules: Sequence[str]) -> parsing.Parser:
         "--completion",
         action=_Completion,
         choices=_SHELLS,
-        help='print the code for completion: eval "$(clusterspec --completion bash)"',
+        help='print the shell completion script: eval "$(clusterspec --completion bash)"',
     )
     commands = parsing.commands(made)
     for name in modules:
@@ -80,7 +80,7 @@ def _parser_of(modules: Sequence[str]) -> parsing.Parser:
 
 
 class _Version(argparse.Action):
-    """argparse's own action needs the version before it is asked for."""
+    """Look up the version lazily; argparse's built-in action needs it when the parser is built."""
 
     def __call__(self, parser: argparse.ArgumentParser, *_: object, **__: object) -> None:
         print(f"clusterspec {paths.version()}")

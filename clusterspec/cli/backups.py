@@ -1,4 +1,4 @@
-"""``clusterspec backups``: each claim and database, and what backs it up."""
+"""``clusterspec backups``: list each PVC and database with its backups."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ if TYPE_CHECKING:
     from clusterspec.health.snapshot import Snapshot
 
 _MORE = """\
-It reads VolSync, Kopiur, Velero, K8up, CloudNativePG, Longhorn, VolumeSnapshots and CronJobs, and changes nothing.
-It is red if a backup fails, is overdue or is gone, or if data is lost. Data that never had one is listed, and red only
-if [[cluster.promised_backups]] names it. A copy counts if a run shows that it has this very claim; a restore is proven
-by a drill (docs/backups.md)."""
+Reads VolSync, Kopiur, Velero, K8up, CloudNativePG, Longhorn, VolumeSnapshots and CronJobs, and changes nothing.
+The result is red if a backup fails, is overdue or was removed, or if data is lost. Data that never had a backup is
+listed, but is red only if it is in [[cluster.promised_backups]]. A backup counts only if one of its runs included
+this exact PVC. To verify that a backup can be restored, set up a restore test (docs/backups.md)."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -30,7 +30,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.command(
         commands,
         "backups",
-        "list each claim and database with what backs it up; needs no inventory",
+        "list each PVC and database with its backups; needs no inventory",
         _backups,
         *("--kubeconfig", "--context", "--run-dir"),
         more=_MORE,
@@ -40,20 +40,20 @@ def add(commands: parsing.Commands) -> None:
         "--snapshot",
         type=parsing.path,
         metavar="FILE",
-        help="read a file instead, as `clusterspec check` does",
+        help="read a snapshot file instead of the cluster, as `clusterspec check` does",
     )
     parser.add_argument(
         "--accepted",
         type=parsing.path,
         metavar="FILE",
-        help="a TOML file, such as an inventory, with [[accepted]] findings and promised backups",
+        help="a TOML file, such as an inventory, with [[accepted]] findings and [[cluster.promised_backups]]",
     )
     parser.add_argument(
         "--forget",
         action="append",
         default=[],
         metavar="NAMESPACE/NAME",
-        help="this data had a backup, and needs none any longer (repeatable)",
+        help="stop expecting a backup of this PVC or database (repeatable)",
     )
     check.add_levels(parser)
     parser.set_defaults(optional_node=[], operators=[])
@@ -83,7 +83,7 @@ def _backups(given: argparse.Namespace) -> Answer:
             if not given.snapshot:
                 raise
             raise Failure(
-                f"{given.snapshot} cannot be read: an object in it is not as the API has it"
+                f"{given.snapshot} cannot be read: it contains a malformed Kubernetes object"
             ) from error
     notes, unseen = [*notes, *unmatched.notes(snapshot)], _unseen(snapshot, rows)
     status = Status.RED if found.open else Status.UNKNOWN if unseen else Status.OK
@@ -121,7 +121,7 @@ def _of_file(given: argparse.Namespace, expectations: Expectations) -> tuple[str
     if given.namespace and all(ref.namespace != given.namespace for ref in snapshot.objects):
         raise Failure(f"{file} has no object in the namespace {given.namespace}")
     snapshot.namespace = given.namespace or snapshot.namespace
-    notes = ["a backup whose objects the file lacks is not shown"] if snapshot.clock_inferred else []
+    notes = ["backups whose objects are missing from the file are not shown"] if snapshot.clock_inferred else []
     return "standard input" if str(file) == "-" else file.name, snapshot, notes
 
 
@@ -146,14 +146,14 @@ def _of_cluster(given: argparse.Namespace, expectations: Expectations) -> tuple[
 
 
 def _unseen(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
-    """Return why the table is no whole answer."""
+    """Return the reasons why the table may be incomplete."""
     from clusterspec.text import counted
 
     if why := snapshot.unread.get("PersistentVolumeClaim"):
-        return [f"the claims could not be listed: {why}"]
+        return [f"PVCs could not be listed: {why}"]
     if snapshot.incomplete:
-        return [f"the recording is incomplete: {snapshot.incomplete}"]
+        return [f"the snapshot is incomplete: {snapshot.incomplete}"]
     if not rows and snapshot.clock_inferred:
-        return ["the file has no claim and no database"]
+        return ["the file contains no PVCs or databases"]
     unknown = sum(row.state == "unknown" for row in rows)
-    return [f"the backup of {counted(unknown, 'row')} is not known"] if unknown else []
+    return [f"the backup status of {counted(unknown, 'row')} is unknown"] if unknown else []

@@ -34,7 +34,7 @@ _COLUMNS = (
 
 
 def lines(rows: Sequence[Row], now: datetime, style: Style) -> list[str]:
-    """Return the table as text; what does not fit a column stands below its row."""
+    """Format the table. Notes that do not fit in a column are printed below their row."""
     table: list[columns.Row] = []
     for row in rows:
         *upper, last = _cells(row, now)
@@ -45,17 +45,17 @@ def lines(rows: Sequence[Row], now: datetime, style: Style) -> list[str]:
 
 def _remarks(copy: Copy) -> Iterator[str]:
     if copy.part:
-        yield f"{copy.object} has only {copy.part}"
+        yield f"{copy.object} covers only {copy.part}"
     limits = [
-        *([] if copy.where else ["the objects do not show where its copy is"]),
-        *([] if copy.tried else ["never tried against the product"]),
+        *([] if copy.where else ["the objects do not show where the backup is stored"]),
+        *([] if copy.tried else ["support is untested against the real product"]),
     ]
     if limits:
         yield f"{copy.tool}: {'; '.join(limits)}"
 
 
 def _cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
-    """Yield a line for each backup of a row."""
+    """Yield the table cells of a PVC or database, one line per backup."""
     name = f"{row.namespace}/{row.name}" if row.namespace else row.name
     own = (
         name if row.kind in {CLAIM, INLINE_VOLUME} else f"{name} (database)",

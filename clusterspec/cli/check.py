@@ -1,4 +1,4 @@
-"""``clusterspec check``: a verdict on a cluster without an inventory."""
+"""``clusterspec check``: check a cluster's health without an inventory."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ if TYPE_CHECKING:
 _LIVE = ("kubeconfig", "context", "network", "secrets", "no_logs")
 WEBSITES, ALL = "websites", "all"
 _MORE = """\
-It changes nothing, reads no value of a Secret, and without --network connects only to the API server.
-It needs only the rights to get and list, and says what it may not see.
-A problem is red. A warning rests on a log or a heuristic alone, and is red only with --strict."""
+The check changes nothing, reads no Secret values, and without --network connects only to the API server.
+It needs only the get and list permissions, and reports which resources it was not allowed to read.
+A problem makes the result red. A warning is based only on a log or a heuristic, and is red only with --strict."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -26,7 +26,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.command(
         commands,
         "check",
-        "say whether the cluster of your kubeconfig is healthy, and what is not; needs no inventory",
+        "check the health of the cluster in your kubeconfig and report root causes; needs no inventory",
         _check,
         *("--kubeconfig", "--context", "--run-dir"),
         more=_MORE,
@@ -36,43 +36,43 @@ def add(commands: parsing.Commands) -> None:
         "--snapshot",
         type=parsing.path,
         metavar="FILE",
-        help="judge a file instead: of `clusterspec snapshot`, of `kubectl get -o json` or yaml, or a support bundle; "
-        "example: a recording of the lab with three faults",
+        help="check a file instead of the cluster: output of `clusterspec snapshot`, JSON or YAML from `kubectl get`, "
+        "or a support bundle; `example` selects a bundled snapshot with three faults",
     )
     add_expectations(parser)
-    parser.add_argument("--rules", action="store_true", help="list the rules, and check nothing")
+    parser.add_argument("--rules", action="store_true", help="list the rules and exit")
     add_levels(parser)
     add_forms(parser)
     add_network(parser, "all read-only scenarios that apply")
 
 
 def add_network(parser: argparse.ArgumentParser, scenarios: str) -> None:
-    """Declare ``--network`` and ``--ca-file``. scenarios: which of them it runs, for the help."""
+    """Add ``--network`` and ``--ca-file``. ``scenarios`` describes the scenarios for the help text."""
     parser.add_argument(
         "--network",
         nargs="?",
         const=ALL,
         choices=(ALL, WEBSITES),
-        help=f"also ask the published hosts and their logins, read the firing alerts, and run {scenarios}, "
-        f"which connect to nodes and name servers; --network={WEBSITES}: no scenarios",
+        help=f"also request the published hosts and their login pages, read the firing alerts, and run {scenarios}, "
+        f"which connect to nodes and name servers; --network={WEBSITES} skips the scenarios",
     )
     add_authorities(parser)
 
 
 def add_expectations(parser: argparse.ArgumentParser) -> None:
-    """Declare the options by which the owner says what is meant."""
+    """Add the options with which the user declares that a state is intended."""
     parser.add_argument(
         "--accepted",
         type=parsing.path,
         metavar="FILE",
-        help=f"a TOML file, such as an inventory, whose [[accepted]] findings do not count ({INVENTORY}, if it exists)",
+        help=f"a TOML file, such as an inventory, with [[accepted]] findings to ignore (default: {INVENTORY})",
     )
     parser.add_argument(
         "--optional-node",
         action="append",
         default=[],
         metavar="NODE",
-        help="a node that may be away: laptop-*, label:KEY=VALUE or taint:KEY (repeatable)",
+        help="a node that may be offline: laptop-*, label:KEY=VALUE or taint:KEY (repeatable)",
     )
     parser.add_argument(
         "--operators",
@@ -80,7 +80,7 @@ def add_expectations(parser: argparse.ArgumentParser) -> None:
         default=[],
         type=parsing.path,
         metavar="FILE",
-        help="your own entries about where an operator says its health (repeatable)",
+        help="a file that describes which status fields report an operator's health (repeatable)",
     )
 
 
@@ -90,37 +90,37 @@ def add_authorities(parser: argparse.ArgumentParser) -> None:
         "--ca-file",
         type=parsing.path,
         metavar="FILE",
-        help="with --network: a PEM file of authorities that websites may have, beside those of this machine",
+        help="with --network: a PEM file of CA certificates to trust in addition to the system's",
     )
 
 
 def add_levels(parser: argparse.ArgumentParser) -> None:
-    """Declare the options that say which findings count."""
-    parser.add_argument("--strict", action="store_true", help="a warning is red too")
+    """Add the options that control which findings fail the check."""
+    parser.add_argument("--strict", action="store_true", help="treat warnings as problems")
     parser.add_argument(
-        "--disable", action="append", default=[], metavar="REASON", help="switch off this rule (repeatable)"
+        "--disable", action="append", default=[], metavar="REASON", help="disable this rule (repeatable)"
     )
 
 
 def add_forms(parser: argparse.ArgumentParser) -> None:
-    """Declare the options that say how much of a result is printed."""
-    parser.add_argument("-v", "--verbose", action="store_true", help="print whole messages, and the evidence")
+    """Add the options that control the level of detail of the output."""
+    parser.add_argument("-v", "--verbose", action="store_true", help="print full messages and evidence")
     parser.add_argument("--short", action="store_true", help="print JSON with only the causes and next steps")
 
 
 def add_scope(parser: argparse.ArgumentParser, secrets: str) -> None:
-    """Declare the options that say what is read. secrets: the default, for the help."""
+    """Add the options that limit what is read. ``secrets`` is the default shown in the help."""
     where = parser.add_mutually_exclusive_group()
-    where.add_argument("-n", "--namespace", type=_namespace, metavar="NAME", help="only this one")
+    where.add_argument("-n", "--namespace", type=_namespace, metavar="NAME", help="limit the command to this namespace")
     where.add_argument(
-        "-A", "--all-namespaces", action="store_true", help="all that the user may see, which is the default"
+        "-A", "--all-namespaces", action="store_true", help="all namespaces that you may read (the default)"
     )
     parser.add_argument(
         "--secrets",
         choices=("none", "names", "keys"),
-        help=f"what to ask of Secrets; for keys the server sends the values, which are dropped ({secrets})",
+        help=f"how much to read from Secrets; with `keys` the API server also sends the values, which are discarded (default: {secrets})",
     )
-    parser.add_argument("--no-logs", action="store_true", help="read no log of a container")
+    parser.add_argument("--no-logs", action="store_true", help="do not read container logs")
 
 
 def _namespace(text: str) -> str:
@@ -132,12 +132,12 @@ def _namespace(text: str) -> str:
 def _check(given: argparse.Namespace) -> Answer:
     if given.network == ALL and given.namespace:
         raise Failure(
-            f"--network is about the whole cluster: leave out --namespace, or use --network={WEBSITES}"
+            f"--network checks the whole cluster: leave out --namespace, or use --network={WEBSITES}"
         )
     if given.ca_file and not given.network:
-        raise Failure("--ca-file is for the websites that --network asks")
+        raise Failure("--ca-file requires --network")
     if given.snapshot and (options := [name for name in _LIVE if getattr(given, name)]):
-        raise Failure(f"--snapshot judges a file: leave out --{options[0].replace('_', '-')}")
+        raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
     from clusterspec.cli import owner
 
     stated = owner.of(given)

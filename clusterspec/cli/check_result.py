@@ -1,4 +1,4 @@
-"""The record of ``clusterspec check``, and its answer."""
+"""Builds the run record and the output of ``clusterspec check``."""
 
 from __future__ import annotations
 
@@ -24,16 +24,16 @@ from clusterspec.reports.judge import Judged
 from clusterspec.reports.model import CHECK, HEALTH, Run, Scenario
 
 _STATUS = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
-_LIMITS = ("Only objects, Events and logs were read: no website was requested, and no node was asked.",)
+_LIMITS = ("Only objects, Events and logs were read: no website was requested, and no node was probed.",)
 _LIMITS_WITH_NETWORK = (
-    "The websites were asked from this machine, which stands in for the internet, and without an account.",
-    "Only GET was sent: an upload was announced, and none of its bytes followed. No node was asked.",
+    "Websites were requested anonymously from this machine, in place of a client on the internet.",
+    "Only GET requests were sent: upload sizes were declared, but no body was sent. No node was probed.",
 )
 
 
 @contextlib.contextmanager
 def without_garbage_collection() -> Generator[None]:
-    """A snapshot is millions of objects without cycles, which the collector would search again and again."""
+    """Disable the garbage collector, which would keep rescanning a snapshot's millions of acyclic objects."""
     was_enabled = gc.isenabled()
     gc.disable()
     try:
@@ -46,9 +46,9 @@ def without_garbage_collection() -> Generator[None]:
 def record(
     snapshot: Snapshot, accepted: Sequence[Acceptance], run: Run, asked: Sequence[Scenario] = ()
 ) -> Run:
-    """Return a run, of which only id, cluster and start are known, with the verdicts on a snapshot.
+    """Evaluate a snapshot and add the results to a run that has only its id, cluster and start time.
 
-    asked: the scenarios that ``--network`` has decided.
+    The last argument holds the scenarios that ``--network`` has already evaluated.
     """
     now = datetime.now(UTC)
     scenarios = tuple(
@@ -77,7 +77,7 @@ def record(
 
 
 def with_applications(run: Run, snapshot: Snapshot) -> Run:
-    """Return the run with what only its page needs."""
+    """Add the application overview, which only the HTML report needs, to the run."""
     applications = overview.applications(snapshot, run.scenarios)
     if any(scenario.id not in verdicts.written() for scenario in run.scenarios):
         from clusterspec.websites.checking import with_answers
@@ -87,7 +87,7 @@ def with_applications(run: Run, snapshot: Snapshot) -> Run:
 
 
 def _with_slugs(scenario: Scenario) -> Scenario:
-    """Programs know some causes by the slugs of known issues."""
+    """Add known-issue slugs to a scenario's causes, because JSON consumers identify causes by them."""
     if not scenario.diagnosis:
         return scenario
     from clusterspec.diagnosis.traced_issues import with_slug
@@ -104,9 +104,9 @@ def answer(
     more: Mapping[str, object],
     page: Path | None = None,
 ) -> Answer:
-    """Return the answer in the form that the options ask for; without them, as text and as data.
+    """Format a run as the options request, or as both text and JSON if there are no options.
 
-    more: further keys of the whole JSON document.
+    ``more`` holds additional keys for the full JSON document.
     """
     found = digest(run, judged)
     status = Status.INTERRUPTED if run.interrupted.startswith("KeyboardInterrupt") else _STATUS[found.colour]
@@ -122,5 +122,5 @@ def answer(
 
 
 def line_of_report(page: Path) -> str:
-    """Return the last line of an answer."""
+    """Format the last line of the output, which gives the path of the HTML report."""
     return text.clean(f"report: {page.relative_to(Path.cwd()) if page.is_relative_to(Path.cwd()) else page}")

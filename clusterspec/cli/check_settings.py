@@ -1,4 +1,4 @@
-"""The key ``settings`` in the JSON of ``clusterspec check``: the inventory that the cluster and its owner imply."""
+"""The ``settings`` key in the JSON of ``clusterspec check``: the discovered inventory plus user settings."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def of(given: argparse.Namespace, check: Check, snapshot: Snapshot, version: str) -> dict[str, str]:
-    """Return each key with its value. No verdict needs them, so only who reads the whole JSON waits for them."""
+    """Return the flattened inventory. No verdict needs it, so it is discovered only for full JSON output."""
     if given.output != "json" or given.short:
         return {}
     from clusterspec.discovery import survey
@@ -32,7 +32,7 @@ def of(given: argparse.Namespace, check: Check, snapshot: Snapshot, version: str
 
 
 def as_stated(found: Inventory, owner: Owner) -> Inventory:
-    """Return a drafted inventory with what the owner says of the cluster."""
+    """Apply the user's settings to a discovered inventory."""
     from clusterspec.inventory.cluster import PromisedBackup
 
     stated = owner.expectations

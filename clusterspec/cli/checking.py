@@ -1,4 +1,4 @@
-"""What ``check`` and ``verify`` share: take the objects of a running cluster, ask its websites, save the run."""
+"""Steps shared by ``check`` and ``verify``: snapshot the cluster, request its websites and save the run."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ WORKSTATION = "the operator's workstation"
 
 @dataclass(frozen=True, slots=True)
 class Recorded:
-    """A check that has been judged. folder: of its run; None if that could not be written."""
+    """A completed check. ``folder`` holds the saved run, or is None if the run could not be saved."""
 
     run: Run
     judged: Judged
@@ -49,16 +49,16 @@ class Recorded:
 
     @property
     def page(self) -> Path | None:
-        """Its report."""
+        """The path of the HTML report."""
         return self.folder and self.folder / PAGE
 
 
 class Check:
-    """The cluster of a kubeconfig, as far as the user may see it. Methods raise CannotObserve.
+    """A check of the part of a cluster that the user may read. Methods raise CannotObserve.
 
     Attributes:
         out: the folder of the saved runs.
-        lists: those from which the last snapshot was made, if `take` was to keep them.
+        lists: the API lists behind the last snapshot, if it was taken with a cache.
 
     """
 
@@ -71,7 +71,7 @@ class Check:
         roots: Path | None,
     ) -> None:
         self._began, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
-        self._given, self.redactor, self._roots = given, redactor, roots
+        self._args, self.redactor, self._ca_bundle = given, redactor, roots
         self.owner, self.access = owner, access
         self.api = Api(access.path, LocalVantage(WORKSTATION))
         self.out = (given.run_dir or paths.runs(Path.cwd())).absolute()
@@ -80,21 +80,21 @@ class Check:
 
     @property
     def namespace(self) -> str:
-        """The only one that is looked at; "" for all."""
+        """The namespace to which the check is limited, or "" for all namespaces."""
         return self._visible()[0]
 
     @property
     def remarks(self) -> list[str]:
-        """What the user must know of that."""
+        """Notes that tell the user how the scope of the check was limited."""
         return self._visible()[1]
 
     def _visible(self) -> tuple[str, list[str]]:
-        self._scope = self._scope or visible(self.api, self.access.path, self._given.namespace or "")
+        self._scope = self._scope or visible(self.api, self.access.path, self._args.namespace or "")
         return self._scope
 
     def take(self, cache: Callable[[str], ListCache] | None = None) -> tuple[Snapshot, Fingerprint]:
-        """Read all objects. cache: makes the one for a namespace, from which `api` then answers further lists."""
-        given = self._given
+        """Take a snapshot. ``cache`` creates a namespace's list cache, which ``api`` then reuses."""
+        given = self._args
 
         def of_namespace(namespace: str) -> tuple[Snapshot, Fingerprint]:
             if cache:
@@ -112,14 +112,14 @@ class Check:
         return memory.recall(taken.expecting(self.owner.expectations), self.out), fingerprint
 
     def version(self) -> str:
-        """Return that of the API server; "" if it does not say."""
+        """Return the API server's version, or "" if it does not report one."""
         return str((self.api.get("the version", "/version", optional=True) or {}).get("gitVersion") or "")
 
     def visitor(self) -> Visitor:
-        """Return the client that asks websites."""
+        """Return the HTTP client for the website checks."""
         from clusterspec.websites.visitor import Visitor
 
-        return Visitor.of(self.api, self._roots)
+        return Visitor.of(self.api, self._ca_bundle)
 
     def keep_lists(self) -> None:
         """From now on, list each kind only once."""
@@ -129,7 +129,7 @@ class Check:
         self.api = self.api.caching(self.lists)
 
     def websites(self, snapshot: Snapshot) -> tuple[Scenario, ...]:
-        """Ask every published host, its logins, and for what the last saved run was served."""
+        """Check every published host, its login, and the URLs that worked in the last saved run."""
         from clusterspec.verify import earlier
 
         return self.websites_since(
@@ -137,7 +137,7 @@ class Check:
         )
 
     def websites_since(self, snapshot: Snapshot, served: Scenario | None) -> tuple[Scenario, ...]:
-        """Do the same with the record of what another run was served."""
+        """Check the websites. ``served`` records the URLs that worked in an earlier run."""
         from clusterspec.discovery import login_starts
         from clusterspec.websites import checking, survey
 
@@ -145,7 +145,7 @@ class Check:
         return checking.of_visitors(asked, self.owner.accepted, login_starts.by_host(snapshot), served)
 
     def alerts(self, snapshot: Snapshot) -> Scenario:
-        """Read the alerts that fire."""
+        """Read the firing alerts."""
         from clusterspec.websites import checking
 
         return checking.of_alerts(self.api, snapshot, self.owner.accepted)
@@ -159,14 +159,14 @@ class Check:
         version: str = "",
         facts: Mapping[str, Fact] | None = None,
     ) -> Recorded:
-        """Judge the objects, and write the run with its report. asked: what was decided on the network."""
+        """Evaluate the snapshot, add the network results, and save the run with its report."""
         run = Run(
             store.new_run_id(),
             self.access.cluster_name,
             "",
             self._started,
             identity=str(part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")),
-            command=_command_line(self._given),
+            command=_command_line(self._args),
             facts=facts or {},
             versions={"kubernetes": version} if version else {},
             notes=tuple(map(text.sentence, self.remarks)),
@@ -174,7 +174,7 @@ class Check:
         run = check_result.with_applications(
             check_result.record(snapshot, self.owner.accepted, run, asked), snapshot
         )
-        checkout = getattr(self._given, "repository", None) or Path()
+        checkout = getattr(self._args, "repository", None) or Path()
         run = runs.with_changes(run, fingerprint, self.out, [checkout])
         recorder = Recorder(self.out, self.redactor)
         judged, saved = recorder.whole_run(replace(run, seconds=time.monotonic() - self._began))
@@ -188,7 +188,10 @@ class Check:
 def prepared(
     given: argparse.Namespace, ca_file: Path | None = None
 ) -> Generator[tuple[Redactor, Path | None]]:
-    """Yield a redactor that learns all credentials of this process, and the CA bundle. ca_file: the inventory's."""
+    """Yield a redactor that learns every credential this process reads, and the CA bundle.
+
+    ``ca_file`` is the CA file from the inventory.
+    """
     redactor = Redactor()
     with (
         heard_by(redactor.know),
@@ -199,7 +202,7 @@ def prepared(
 
 
 def _command_line(given: argparse.Namespace) -> str:
-    """Of a command after -- only the program is kept: its arguments may have a password."""
+    """Format the command line, omitting the arguments of a command after --, which may contain a password."""
     passed = getattr(given, "passed", ())
     own = given.typed[: len(given.typed) - len(passed)]
     return shlex.join(["clusterspec", *own, *(Path(word).name for word in passed[:1])])

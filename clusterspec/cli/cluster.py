@@ -1,4 +1,4 @@
-"""The cluster that the shared options of a command line mean."""
+"""Resolves the target cluster from the shared command-line options."""
 
 from __future__ import annotations
 
@@ -10,5 +10,5 @@ from clusterspec.provisioning.credentials import directed
 
 
 def described(given: argparse.Namespace, file: Path) -> Inventory:
-    """The inventory, directed to the cluster of ``--kubeconfig`` and ``--context``. Raises ``Problem``."""
+    """Load the inventory and apply ``--kubeconfig`` and ``--context`` to it. Raises ``Problem``."""
     return directed(load(file), getattr(given, "kubeconfig", None), getattr(given, "context", None))

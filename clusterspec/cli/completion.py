@@ -1,4 +1,4 @@
-"""What completion offers, where that needs more than the standard library."""
+"""Shell completion candidates that need imports beyond the standard library."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ def contexts(kubeconfig: Path | None) -> list[str]:
     listed = str(kubeconfig or os.environ.get("KUBECONFIG") or Path.home() / ".kube/config")
     names = set[str]()
     for file in map(Path, listed.split(os.pathsep)):
-        # Completion has no place for an error.
+        # Shell completion cannot display errors.
         with suppress(OSError, yaml.YAMLError, LookupError, TypeError):
             if file.is_file():
                 names.update(

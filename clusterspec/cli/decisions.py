@@ -1,4 +1,4 @@
-"""``clusterspec decisions``: check a GitOps repository against the architecture decisions."""
+"""``clusterspec decisions``: run the repository checks on a GitOps repository."""
 
 from __future__ import annotations
 
@@ -19,43 +19,43 @@ if TYPE_CHECKING:
     from clusterspec.repository.checking import Terms
 
 _MORE = """\
-It prints `path:line: rule message`; `clusterspec explain RULE` says why a rule exists.
-Exit status 1: a violation. 2: none, but something could not be read or judged.
-A warning changes no status, unless --enable names its rule or --against shows that it is new.
-On first use, --write-baseline accepts what there is, so that only new findings fail.
+Findings are printed as `path:line: rule message`; `clusterspec explain RULE` says why a rule exists.
+The exit status is 1 for a violation, and 2 if there is none but something could not be read or checked.
+A warning affects the exit status only if --enable names its rule or --against shows that it is new.
+On first use, --write-baseline accepts the existing findings, so that only new findings fail.
 In a pull request, --against origin/main needs no baseline."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    about = "check a GitOps repository against the architecture decisions; needs no cluster"
+    about = "check a GitOps repository against architecture rules; needs no cluster"
     parser = parsing.command(commands, "decisions", about, _decisions, more=_MORE)
     parser.add_argument(
-        "repository", nargs="?", type=parsing.path, default=Path(), metavar="FOLDER", help="the checkout (.)"
+        "repository", nargs="?", type=parsing.path, default=Path(), metavar="FOLDER", help="the checkout (default: .)"
     )
-    parser.add_argument("--rules", action="store_true", help="list the rules, and which are on in FOLDER")
+    parser.add_argument("--rules", action="store_true", help="list the rules and whether each is enabled in FOLDER")
     parser.add_argument(
         "--enable",
         action="append",
         default=[],
         metavar="RULE",
-        help="also check this rule, or fail on its warnings; or all",
+        help="enable this rule, or fail on its warnings; `all` enables every rule",
     )
     parser.add_argument(
         "--against",
         metavar="REV",
-        help="report only what the checkout brings since this commit or branch, and what it would destroy",
+        help="report only findings introduced since this commit or branch, and what the change would destroy",
     )
-    parser.add_argument("--each", action="store_true", help="list every finding, not one for each cause")
-    parser.add_argument("-v", "--verbose", action="store_true", help="also list what is outside the rules")
+    parser.add_argument("--each", action="store_true", help="list every finding instead of one per cause")
+    parser.add_argument("-v", "--verbose", action="store_true", help="also list what cannot be checked from the files alone")
     for option, about in (
-        ("--waivers", "violations that are permitted until a date (FOLDER/clusterspec-waivers.toml)"),
-        ("--baseline", "findings that are known (FOLDER/clusterspec-baseline.toml)"),
+        ("--waivers", "violations that are permitted until a date (default: FOLDER/clusterspec-waivers.toml)"),
+        ("--baseline", "known findings to ignore (default: FOLDER/clusterspec-baseline.toml)"),
         ("--sarif", "write the findings as SARIF 2.1.0"),
     ):
         parser.add_argument(option, type=parsing.path, metavar="FILE", help=about)
     kept = parser.add_mutually_exclusive_group()
-    kept.add_argument("--write-baseline", action="store_true", help="accept all findings of today")
+    kept.add_argument("--write-baseline", action="store_true", help="accept all current findings")
     kept.add_argument("--no-baseline", action="store_true", help="also list the findings of the baseline")
     parser.add_argument("--annotations", choices=("github",), help="print the findings as annotations too")
 
@@ -125,7 +125,7 @@ def _answer(given: argparse.Namespace) -> Answer:
 
 
 def _change(terms: Terms, against: str, folder: Path) -> tuple[Audit, str]:
-    """The audit of a change, and the commit that it is compared with."""
+    """Check a change. Return the audit and the base commit."""
     from clusterspec.repository.against import comparing, revision
 
     try:
@@ -141,12 +141,13 @@ def _write_baseline(checked: Audit, file: Path) -> None:
     from clusterspec.repository.reading import programs
 
     for each in checked.unread:
-        # These say nothing of the repository, and would stay accepted where they can be judged.
+        # These errors describe this machine, not the repository. Accepting them would hide findings on other
+        # machines.
         if programs.INSTALL in each.why or each.place.file == ".":
             raise Failure(f"no baseline is written: {each.why}")
     entries = [baseline.entry(waivers.UNREAD, each) for each in checked.unread]
     for slug, one in checked.judgements.items():
-        # The entry of what is unread stands for the violation that keeps it so.
+        # The entry for an unreadable file already covers the violation that makes it unreadable.
         findings = (finding for finding in one.findings if finding.unread is None)
         entries += (baseline.entry(slug, each) for each in (*findings, *one.unsure) if not one.why)
     baseline.write(file, entries)
@@ -154,7 +155,7 @@ def _write_baseline(checked: Audit, file: Path) -> None:
 
 @contextlib.contextmanager
 def _interrupted_by_sigterm() -> Generator[None]:
-    """End as after Ctrl-C: without Kustomize's processes and the staged copy."""
+    """Treat SIGTERM like Ctrl-C, so that Kustomize processes and the staged copy are cleaned up."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return

@@ -1,4 +1,4 @@
-"""What ``clusterspec decisions`` prints, and the explanation of a rule."""
+"""Formats the findings, rule list and rule explanations of ``clusterspec decisions``."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _WORDS = {
 OWN = {
     waivers.UNREAD: (
         "Everything in the repository can be read and rendered",
-        "A file that was not read may hide a violation, so the run is not green. Mend it, or accept it.",
+        "A file that was not read may hide a violation, so the run is not green. Fix the file, or accept the finding.",
     ),
     listing.WAIVERS: (
         "Every waiver is needed and has not expired",
@@ -40,7 +40,7 @@ OWN = {
     ),
     **catalogue.OF_A_CHANGE,
 }
-"""What is listed like a rule, and has no scenario."""
+"""The title and rationale of the checks that are listed like rules but have no scenario."""
 
 
 def answer(
@@ -53,9 +53,10 @@ def answer(
     compared: str = "",
     verbose: bool = False,
 ) -> Answer:
-    """The findings, with paths as seen from here, and their sum. written: a baseline that is new.
+    """Format the findings, with paths relative to the working directory, and a summary.
 
-    compared: the commit whose findings are left out. verbose: also list what is outside the rules.
+    ``written`` is a newly written baseline file, and ``compared`` is the commit whose findings are omitted.
+    ``verbose`` also lists what cannot be checked from the files alone.
     """
     every = listing.everything(checked, together=not each)
     found = [one for one in every if not one.waived]
@@ -69,20 +70,20 @@ def answer(
     lines = [*map(_line, seen), *(sarif.github(seen) if annotations else ())]
     if verbose:
         from_here = (replace(finding, file=os.path.normpath(folder / finding.file)) for finding in outside)
-        lines += (_line(finding, "not judged") for finding in from_here)
+        lines += (_line(finding, "not checked") for finding in from_here)
     lines += [""] * bool(lines)
     lines += [f"Compared with {compared}."] * bool(compared)
     notes = _outside_in_short(outside, verbose=verbose)
     if (in_all := sum(not finding.waived for finding in listing.everything(checked, together=False))) > len(
         found
     ):
-        notes.append(f"One cause or habit is one line; --each lists all {in_all:,} findings.")
+        notes.append(f"Related findings are grouped into one line; --each lists all {in_all:,} findings.")
     if len(counting) < len(found):
-        notes.append("A warning is often wrong, and fails nothing; with --enable RULE it does.")
+        notes.append("Warnings may be false positives and do not fail the check, unless you pass --enable RULE.")
     if top := _top(checked, folder):
         notes.append(
-            f"The paths of the manifests begin at {top}: run `clusterspec decisions {shlex.quote(top)}`. "
-            f"There, exclude in {settings.NAME} leaves out other folders."
+            f"Paths in the manifests are relative to {top}: run `clusterspec decisions {shlex.quote(top)}`. "
+            f"To skip other folders, set `exclude` in its {settings.NAME}."
         )
     lines += _summary(checked, every, verdicts, written, notes)
     data = {
@@ -101,7 +102,7 @@ def answer(
 
 
 def _top(checked: Audit, folder: Path) -> str:
-    """The folder above this one in which paths exist that do not exist here; "" if there is none."""
+    """Return the ancestor folder against which the manifests' missing paths resolve, or ""."""
     read = checked.repository
     root = read.root.resolve()
     named = {
@@ -113,7 +114,7 @@ def _top(checked: Audit, folder: Path) -> str:
     for below, above in pairwise((root, *root.parents)):
         if (below / ".git").exists():
             break
-        # Only what leads back into this folder, or what the same checkout has.
+        # Accept only paths that lead back into this folder or belong to the same checkout.
         is_top = (above / ".git").exists()
         if any(
             _is_folder(above / path) and (is_top or (above / path).is_relative_to(below)) for path in missing
@@ -141,7 +142,7 @@ def _line(found: model.Violation, label: str = "unknown") -> str:
     elif found.rule != waivers.UNREAD:
         said = f"{label}: {said}"
     line = " ".join(f"{found.file}:{found.line}: {found.rule} {said}".split("\n"))
-    # A CI runner takes such a text for a command.
+    # CI runners interpret "::" and "##[" as workflow commands.
     return ("./" * line.lstrip().startswith("::") + line).replace("##[", "## [")
 
 
@@ -152,7 +153,7 @@ def _outside_in_short(outside: list[model.Violation], *, verbose: bool) -> list[
         f"{count:,} of {rule}" for rule, count in Counter(finding.rule for finding in outside).most_common()
     )
     hint = "" if verbose else " -v lists them."
-    return [f"Not judged, since it depends on more than the files: {by_rule}.{hint}"]
+    return [f"Not checked, because the files alone are not enough: {by_rule}.{hint}"]
 
 
 def _summary(
@@ -176,7 +177,7 @@ def _summary(
     warnings = sum(one.level == listing.WARNING for one in found)
     more = {
         "warning" if warnings == 1 else "warnings": warnings,
-        "not judged": len(found) - violations - warnings,
+        "not checked": len(found) - violations - warnings,
         "from before the change": earlier,
         "in the baseline": known,
         "waived": reasons.total(),
@@ -190,7 +191,7 @@ def _summary(
     if written:
         yield f"The baseline is in {written}: commit it."
     elif checked.mended:
-        yield f"No longer found: {checked.mended} of the baseline. --write-baseline takes them out."
+        yield f"Baseline entries no longer found: {checked.mended}. Run with --write-baseline to remove them."
     elif found and checked.repository.earlier:
         yield "`clusterspec explain RULE` explains a rule, and how to waive a finding."
     elif found and not known:
@@ -198,14 +199,14 @@ def _summary(
 
 
 def write_sarif(checked: Audit, file: Path) -> None:
-    """Write the findings that count. Raises ``OSError``."""
+    """Write the findings that are not waived as SARIF. Raises ``OSError``."""
     on = [each for each in checking.decisions(checked) if _verdict(checked.judgements[each.rule]) != _OFF]
     found = [each for each in listing.everything(checked) if not each.waived]
     sarif.write(file, sarif.document(on, found, paths.version(), unjudged=listing.unjudged(checked)))
 
 
 def rules(every: Iterable[Decision]) -> Answer:
-    """Each rule, whether it is on, and its decision."""
+    """List each rule with its requirement and whether it is enabled."""
     rows = [
         {
             "rule": each.slug,
@@ -230,7 +231,7 @@ def rules(every: Iterable[Decision]) -> Answer:
 
 
 def explanation(slug: str) -> Answer:
-    """A rule: its decision, the reason, and how to switch it."""
+    """Explain a rule: its requirement, its rationale, and how to enable or disable it."""
     rule = discover().get(slug)
     title, why = OWN[slug] if rule is None else catalogue.decisions()[slug]
     said = {"Why": why}
@@ -238,9 +239,9 @@ def explanation(slug: str) -> Answer:
         from clusterspec.diagnosis import causes
 
         incident = causes.discover()[rule.incident]
-        default, key = ("off: many owners decide otherwise", "enable") if rule.optional else ("on", "disable")
+        default, key = ("off, because many repositories deliberately differ", "enable") if rule.optional else ("on", "disable")
         if rule.warns:
-            default, key = "a warning, which fails only a change that brings it (--against)", "enable"
+            default, key = "a warning, which fails only a change that introduces it (--against)", "enable"
         said |= {
             "Symptom": incident.symptom,
             "Cure": incident.remediation,

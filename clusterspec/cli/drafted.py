@@ -1,4 +1,4 @@
-"""The read-only scenarios of ``--network``, with an inventory that is drafted for this one run."""
+"""Runs the read-only scenarios of ``--network`` with a temporary, discovered inventory."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from clusterspec.runner.handover import Handover
 
 @dataclass(frozen=True, slots=True)
 class Drafted:
-    """The file of the inventory, and what was found. kubeconfig: as the option of pytest takes it."""
+    """A temporary inventory file, the discovery result, and the value for pytest's ``--kubeconfig``."""
 
     file: Path
     found: Survey
@@ -36,18 +36,18 @@ class Drafted:
 
     @classmethod
     def of(cls, check: Check, folder: Path) -> Drafted:
-        """Write it into a folder. Raises CannotObserve."""
+        """Discover the inventory and write it into a folder. Raises CannotObserve."""
         sources = Sources(check.access.path, check.api.vantage, folder / "check.toml")
         found = survey.with_network(sources, check.api, check.namespace, check.remarks)
         # A run is compared with earlier ones of an inventory of the same name.
         file = sources.path.with_stem("-".join(filter(None, ("check", found.namespace))))
         file.write_text(write(check_settings.as_stated(found.inventory, check.owner)), encoding="utf-8")
         access = check.access
-        # A pipe was read to its end.
+        # A kubeconfig from a pipe cannot be read twice, so pass its saved copy.
         return cls(file, found, str(access if all(each.is_file() for each in access.files) else access.path))
 
     def options(self, given: argparse.Namespace) -> list[str]:
-        """Return those of pytest, but for the selection."""
+        """Return the pytest options, except for the scenario selection."""
         return [
             *(f"--inventory={self.file}", f"--as-check={self.found.namespace}", "--numprocesses=0"),
             *session.options_of(argparse.Namespace(**{**vars(given), "kubeconfig": self.kubeconfig})),
@@ -58,7 +58,10 @@ class Drafted:
 def handover(
     check: Check, snapshot: Snapshot, fingerprint: Fingerprint, asked: Sequence[Scenario]
 ) -> Handover:
-    """Return the plugin with what the check has asked itself, so that no drafted inventory can leave a host out."""
+    """Build the pytest plugin that carries the check's own results into the run.
+
+    Reusing these results ensures that no host is skipped because the discovered inventory omits it.
+    """
     started, redactor = text.timestamp(datetime.now(UTC)), check.redactor
     decided = (
         codec.map_text(replace(scenario, started=started), redactor.text, facts=redactor.data)

@@ -1,4 +1,4 @@
-"""``clusterspec drift``: the settings that changed outside Git, and their acceptance."""
+"""``clusterspec drift``: list or accept settings that changed outside Git."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ if TYPE_CHECKING:
     from clusterspec.probes.settings.recorded import Settings
 
 _MORE = """\
-It reads Vault, the identity provider, the applications, the zone and RBAC, as far as the inventory has them, and
-changes none. It also lists the workloads, CronJobs, Ingresses, Services and volumes that are gone or have lost a part.
-Accepted settings are in INVENTORY.settings.json, without secrets: keep it in Git."""
+Reads the settings of Vault, the identity provider, the applications, the DNS zone and RBAC, if the inventory has them,
+and changes nothing. Also lists workloads, CronJobs, Ingresses, Services and volumes that were fully or partly removed.
+Accepted settings are stored without secrets in INVENTORY.settings.json; commit that file to Git."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -38,7 +38,7 @@ def add(commands: parsing.Commands) -> None:
         nargs="?",
         const="*",
         metavar="OBJECT",
-        help="accept the present settings: all, or those of an object as it is listed (* stands for any text)",
+        help="accept the current settings of all objects, or only of OBJECT (* is a wildcard)",
     )
     parser.set_defaults(suite=None)
 
@@ -69,14 +69,14 @@ def _drift(given: argparse.Namespace) -> Answer:
     if given.accept is not None:
         found = [finding for finding in found if fnmatchcase(finding.object, given.accept)]
         if given.accept != "*" and not found:
-            raise Failure(f"no object that has changed is called {given.accept!r}")
+            raise Failure(f"no changed object matches {given.accept!r}")
         baseline.write(file, _accepting(given.accept, accepted, now.settings))
         summary = f"accepted in {file}: {', '.join(now.settings) if given.accept == '*' else given.accept}"
     elif new:
-        summary = f"nothing is accepted yet of {', '.join(new)}"
+        summary = f"no settings have been accepted yet for {', '.join(new)}"
     else:
         summary = "" if found else f"no change in {', '.join(now.settings)}"
-    # A file that an earlier release has written lacks the objects, and is still complete.
+    # Files written by earlier releases have no object list, but still count as complete.
     lacking = given.accept is None and any(source != HOLDINGS for source in new)
     status = Status.UNKNOWN if now.unread or lacking else Status.OK
     data = {"file": file, "changes": [finding.as_json() for finding in found], "unread": now.unread}
@@ -87,7 +87,7 @@ def _drift(given: argparse.Namespace) -> Answer:
 def _accepting(
     pattern: str, accepted: Mapping[str, Settings], present: Mapping[str, Settings]
 ) -> dict[str, Settings]:
-    """Return the accepted settings with the present ones of the objects that match. Only "*" adds a source."""
+    """Merge the current settings of matching objects into the accepted ones. Only "*" adds a source."""
     merged = dict(accepted)
     for source, settings in present.items():
         if pattern == "*" or source in accepted:
@@ -101,14 +101,14 @@ def _accepting(
 
 
 def _lines(found: Sequence[Finding], unread: Mapping[str, str], summary: str, *, is_open: bool) -> list[str]:
-    """is_open: something is left to accept."""
+    """Format the changes. ``is_open`` means that some settings have not been accepted."""
     from clusterspec.reports import console
     from clusterspec.reports.digest import Step
 
     style = console.Style.of(sys.stdout, verbose=True)
-    # The evidence has each changed value, of which a message repeats the first; one advice stands for all.
+    # The evidence lists every changed value, so the message is redundant. The advice is printed once.
     changes = [replace(finding, message="", remediation="") for finding in found]
     remarks = [*(f"{source} could not be read: {why}" for source, why in unread.items()), summary]
-    step = Step("To accept all of it", "clusterspec drift --accept") if is_open else Step()
+    step = Step("To accept all changes", "clusterspec drift --accept") if is_open else Step()
     ending = (line for remark in remarks if remark for line in style.paragraph(remark, "", ""))
     return console.joined((console.of_findings(changes, (), style), [*ending, *style.next_step(step, "")]))

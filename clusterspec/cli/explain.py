@@ -1,4 +1,4 @@
-"""``clusterspec explain``: a scenario, why it matters and what it needs; or a fault, a cause, the shared steps."""
+"""``clusterspec explain``: describe a scenario, rule, fault or known cause, or list the shared steps."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ def add(commands: parsing.Commands) -> None:
         "explain",
         "print a scenario, why it matters and what it needs",
         _explain,
-        more="It also explains the reason of a finding, a decision, a fault or a known cause,\n"
-        "and lists the scenarios of a chapter or feature. "
+        more="Also explains a finding's rule, a repository check, a fault or a known cause,\n"
+        "and lists the scenarios of a category or feature. "
         "Without an ID it lists all scenarios.",
     )
-    what = parser.add_argument("id", nargs="?", metavar="ID", help="as a report shows it")
+    what = parser.add_argument("id", nargs="?", metavar="ID", help="a scenario id or rule name, as printed in a report")
     parsing.offer_scenarios(what)
     parser.add_argument("--steps", action="store_true", help="list the shared steps for your own features")
-    parsing.add(parser, "--inventory", help="also print what its baseline expects")
+    parsing.add(parser, "--inventory", help="also print the expected result from this inventory's pins file")
     run.add_suite(parser)
 
 

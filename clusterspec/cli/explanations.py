@@ -1,4 +1,4 @@
-"""The answers of ``clusterspec explain``."""
+"""Builds the output of ``clusterspec explain``."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _PROFILES = (
 
 @dataclass(frozen=True, slots=True)
 class Written:
-    """A scenario as its feature has it."""
+    """A scenario as defined in its feature file."""
 
     name: Name
     template: ScenarioTemplate
@@ -45,18 +45,18 @@ class Written:
 
     @property
     def tags(self) -> list[str]:
-        """Its own tags, and those of its feature, rule and tables."""
+        """The tags of the scenario and of its feature, rule and example tables."""
         found = self.template
         holders = (found, found.feature, found.rule, *found.examples)
         return sorted({tag for each in holders if each is not None for tag in each.tags})
 
     def tagged(self, prefix: str) -> list[str]:
-        """The arguments of its tags ``@PREFIX:…``."""
+        """Return the values of the scenario's ``@PREFIX:VALUE`` tags."""
         return [tag.partition(":")[2] for tag in self.tags if tag.startswith(f"{prefix}:")]
 
 
 def scenarios(suites: Iterable[Suite]) -> dict[str, Written]:
-    """All scenarios by id. Raises ``Failure`` for a file that is not Gherkin."""
+    """Load all scenarios, keyed by id. Raises ``Failure`` for a file that is not valid Gherkin."""
     found: dict[str, Written] = {}
     for suite in suites:
         for file in sorted(suite.features.rglob("*.feature")):
@@ -72,7 +72,7 @@ def scenarios(suites: Iterable[Suite]) -> dict[str, Written]:
 
 
 def listed(chosen: Sequence[Written]) -> Answer:
-    """A line for each scenario, under its feature."""
+    """List the scenarios, grouped by feature."""
     lines: list[str] = []
     for number, each in enumerate(chosen):
         if not number or chosen[number - 1].file != each.file:
@@ -85,7 +85,7 @@ def listed(chosen: Sequence[Written]) -> Answer:
 
 
 def scenario(written: Written, inventory: Path | None) -> Answer:
-    """A scenario, why it matters, what it needs, and what proves it."""
+    """Describe a scenario: its steps, its purpose, its prerequisites and the faults that it detects."""
     found, name = written.template, written.name
     whys = (found.description, found.rule.description if found.rule else "", found.feature.description)
     why = [" ".join(each.split()) for each in whys if each and each.strip()]
@@ -140,7 +140,7 @@ def _table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
 
 
 def _pinned(inventory: Path | None, wanted: str) -> Iterator[str]:
-    """The lines of the inventory's baseline about a scenario."""
+    """Yield the scenario's expected results from the inventory's pins file."""
     file = inventory.with_suffix(".pins") if inventory else None
     for line in (
         file.read_text(encoding="utf-8-sig", errors="replace").splitlines() if file and file.is_file() else ()
@@ -150,7 +150,7 @@ def _pinned(inventory: Path | None, wanted: str) -> Iterator[str]:
 
 
 def steps() -> Answer:
-    """Examples of the sentences for any application, from the docstrings of their steps."""
+    """List examples of the shared steps, taken from their docstrings."""
     from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
 
     modules = (any_object, any_website, sentences, restores)
@@ -163,15 +163,15 @@ def steps() -> Answer:
     )
     examples = [line.removesuffix(".") for line in lines if line.startswith(("Given ", "When ", "Then "))]
     notes = (
-        "Every Then but those of a drill may end in `within 30 seconds` or `within 5 minutes`.",
-        f"Before that, one about a URL, name or certificate may have `from` and: {', '.join(sentences.PLACES)}.",
-        "In quotation marks, {KEY} is a value of the inventory: {cluster.domain}, {extra.wiki.host}.",
+        "Every Then step, except in a restore test, may end in `within 30 seconds` or `within 5 minutes`.",
+        f"Before that, a step about a URL, hostname or certificate may add `from` and one of: {', '.join(sentences.PLACES)}.",
+        "In quotation marks, {KEY} is replaced with an inventory value: {cluster.domain}, {extra.wiki.host}.",
     )
     return Answer("\n".join([*examples, "", *notes]), {"examples": examples, "notes": notes})
 
 
 def others() -> dict[str, Callable[[], Answer]]:
-    """What explains each fault and known cause, by its name."""
+    """Map the name of each fault and known cause to a function that explains it."""
     return {
         **{slug: partial(_cause, each) for slug, each in causes.discover().items()},
         **{slug: partial(_fault, each) for slug, each in catalogue.discover().items()},

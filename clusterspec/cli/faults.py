@@ -1,4 +1,4 @@
-"""``clusterspec faults``: what breaks a platform on purpose, to prove that the scenarios notice."""
+"""``clusterspec faults``: list or revert the faults that fault-injection tests use."""
 
 from __future__ import annotations
 
@@ -13,23 +13,23 @@ from clusterspec.cli.output import Answer, Failure, Status
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     parser, below = parsing.group(
-        commands, "faults", "list the faults, or revert those that a killed run left"
+        commands, "faults", "list the injectable faults, or revert faults left behind by a killed run"
     )
     parser.epilog = "To inject one: clusterspec lab run --fault NAME"
     parsing.command(below, "list", "list the faults, and the scenarios that fail with each", listed)
     reverting = parsing.command(
         below,
         "revert",
-        "revert the faults that a killed run left",
+        "revert the faults left behind by a killed run",
         revert,
         *("--kubeconfig", "--context"),
         aliases=["mend"],
     )
-    parsing.add(reverting, "--inventory", help=f"the cluster ({suites.INVENTORY}, or else the lab)")
+    parsing.add(reverting, "--inventory", help=f"the cluster's inventory (default: {suites.INVENTORY}, or else the lab)")
 
 
 def listed(_given: argparse.Namespace) -> Answer:
-    """All faults."""
+    """List all faults and the scenarios that must detect them."""
     from clusterspec.faults.catalogue import discover
 
     faults = discover().values()
@@ -46,7 +46,7 @@ def listed(_given: argparse.Namespace) -> Answer:
 
 
 def revert(given: argparse.Namespace) -> Answer:
-    """Revert what the journal of the cluster has."""
+    """Revert the faults recorded in the cluster's fault journal."""
     from clusterspec.cli import cluster
     from clusterspec.faults.injection import CannotInject, journal_of, revert_leftovers
     from clusterspec.provisioning.private_ca import trust_ca

@@ -1,4 +1,4 @@
-"""The answer of ``clusterspec check --network``, from the run that pytest has saved."""
+"""Builds the output of ``clusterspec check --network`` from the run that pytest saved."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from clusterspec.text import sentence
 
 
 def answer(ended: Ended, folder: Path, found: Survey, given: argparse.Namespace | None = None) -> Answer:
-    """Return the answer for the run that is saved in this folder. given: the options that choose its form."""
+    """Load the run saved in ``folder`` and format it as the command-line options request."""
     run = store.load(folder)
     run = replace(run, notes=(*run.notes, *map(sentence, found.notes)))
     steps = (step for scenario in run.scenarios for step in scenario.steps)

@@ -1,4 +1,4 @@
-"""Spares a command the time of the garbage collector."""
+"""Reduces the time that a command spends in garbage collection."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from collections.abc import Generator
 
 @contextlib.contextmanager
 def rarely_collected() -> Generator[None]:
-    """Look for garbage rarely: nearly all that is read is needed to the end."""
+    """Raise the collection threshold, because nearly everything that is read stays in use until exit."""
     before = gc.get_threshold()
     gc.set_threshold(1_000_000)
     try:

@@ -1,4 +1,4 @@
-"""``clusterspec init``: an inventory from the running cluster, and a place for your own scenarios."""
+"""``clusterspec init``: generate an inventory from the running cluster, and scaffold a scenario suite."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ FILES = {
     "steps/example.py": "example.py.txt",
     _GITIGNORE: "gitignore.txt",
 }
-"""What a suite begins with, and the template of each file."""
+"""The initial files of a suite, each with its template."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -34,33 +34,33 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.command(
         commands,
         "init",
-        "write an inventory from the running cluster, and a place for your own scenarios",
+        "generate an inventory from the running cluster, and a starter suite for your own scenarios",
         _init,
         *("--kubeconfig", "--context"),
-        more="It changes nothing in the cluster, reads no value of a Secret, and overwrites no file.\n"
+        more="Changes nothing in the cluster, reads no Secret values, and overwrites no file.\n"
         "An existing small inventory is completed; its values and comments are kept.",
     )
     parser.add_argument(
-        "folder", nargs="?", type=parsing.path, default=Path(), metavar="FOLDER", help="where to write (.)"
+        "folder", nargs="?", type=parsing.path, default=Path(), metavar="FOLDER", help="where to write (default: .)"
     )
-    parsing.add(parser, "--inventory", help=f"the inventory to write (FOLDER/{suites.INVENTORY})")
+    parsing.add(parser, "--inventory", help=f"the inventory to write (default: FOLDER/{suites.INVENTORY})")
     parser.add_argument("--print", action="store_true", help="only print the inventory")
     add_sources(parser)
 
 
 def add_sources(parser: argparse.ArgumentParser) -> None:
-    """Declare the options by which more is found."""
+    """Add the options that give discovery additional sources."""
     parser.add_argument(
-        "--repository", type=parsing.path, metavar="FOLDER", help="the checkout of its manifests"
+        "--repository", type=parsing.path, metavar="FOLDER", help="the Git checkout of the cluster's manifests"
     )
     parser.add_argument(
-        "--talosconfig", type=parsing.path, metavar="FILE", help="for what only Talos nodes know"
+        "--talosconfig", type=parsing.path, metavar="FILE", help="also discover settings through the Talos API"
     )
     parser.add_argument("--ssh", default="", metavar="USER@HOST", help="the VPS in front of the cluster")
 
 
 def drafted(given: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
-    """Draft the inventory that is to be this file. Raises ``Problem`` and ``CannotObserve``."""
+    """Draft the inventory that will be written to ``file``. Raises ``Problem`` and ``CannotObserve``."""
     from clusterspec.discovery.draft import Sources, draft
     from clusterspec.inventory import VantageSpec
     from clusterspec.inventory.problem import Problem
@@ -71,9 +71,9 @@ def drafted(given: argparse.Namespace, file: Path, kubeconfig_path: Path | None 
         getattr(given, name, None) for name in ("repository", "talosconfig", "ssh")
     )
     if repository and not repository.is_dir():
-        raise Problem(f"{repository} is not a folder", "name the checkout by --repository")
+        raise Problem(f"{repository} is not a folder", "pass the checkout with --repository")
     if talosconfig and not talosconfig.is_file():
-        raise Problem(f"the talosconfig {talosconfig} does not exist", "name it by --talosconfig")
+        raise Problem(f"the talosconfig {talosconfig} does not exist", "pass an existing file with --talosconfig")
     user, _, host = (ssh or "").rpartition("@")
     vps = vantages.opened("vps", VantageSpec(kind="ssh", host=host, user=user or None)) if host else None
     sources = Sources(
@@ -89,15 +89,15 @@ def drafted(given: argparse.Namespace, file: Path, kubeconfig_path: Path | None 
 
 
 def remarks(made: Draft) -> list[str]:
-    """What remains to do in a draft."""
+    """List the parts of a draft that the user must review or complete."""
     return [
         f"{made.found} keys found, of which {made.guessed} are guesses or ties: look for “check this”",
         *(
-            [f"out of reach from here, so their scenarios are unsupported: {', '.join(made.out_of_reach)}"]
+            [f"unreachable from this machine, so their scenarios are unsupported: {', '.join(made.out_of_reach)}"]
             if made.out_of_reach
             else []
         ),
-        *(f"found only in part, so it is a comment: [{section}]" for section in made.incomplete),
+        *(f"only partly discovered, so commented out: [{section}]" for section in made.incomplete),
         *(f"seen, but not supported: {each}" for each in made.unsupported),
         *(f"did not answer: {note}" for note in made.notes),
         *(f"missing: {each}" for each in made.missing),
@@ -117,7 +117,7 @@ def _best_addition(made: Draft, file: Path) -> list[str]:
     ):
         return []
     reason, number = found
-    return [f"one addition would unlock the most, up to {text.counted(number, 'scenario')}: {reason}"]
+    return [f"the most useful addition would enable up to {text.counted(number, 'scenario')}: {reason}"]
 
 
 def _init(given: argparse.Namespace) -> Answer:
@@ -216,7 +216,7 @@ def _status(made: Draft | None) -> Status:
 
 
 def _suite(folder: Path) -> dict[Path, str]:
-    """The files of a suite in this folder. Raises ``Failure`` before anything is written."""
+    """Return the contents of a new suite's files by path. Raises ``Failure`` before anything is written."""
     if suites.is_checkout(folder):
         raise Failure(
             "this is the checkout of clusterspec itself\n  to do: name a folder: clusterspec init FOLDER"
@@ -224,7 +224,7 @@ def _suite(folder: Path) -> dict[Path, str]:
     for place in (folder, folder / suites.FEATURES, folder / suites.STEPS):
         if _exists(place) and not place.is_dir():
             raise Failure(f"{place} is not a folder")
-    # An example that was deleted does not come back.
+    # Do not recreate an example that the user deleted.
     begun = any((folder / suites.FEATURES).rglob("*.feature"))
     return {
         folder / name: (TEMPLATES / template).read_text(encoding="utf-8")

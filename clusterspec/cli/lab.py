@@ -1,4 +1,4 @@
-"""``clusterspec lab``: the platform in miniature, on this machine."""
+"""``clusterspec lab``: manage the lab, a small copy of the platform that runs on this machine."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ INTERRUPTED = "`clusterspec lab down` removes the partial lab"
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     _, below = parsing.group(
-        commands, "lab", "build the platform in miniature on this machine, and look into it"
+        commands, "lab", "build and inspect the lab, a small copy of the platform on this machine"
     )
 
     def of_a_lab(name: str, about: str, handler: Handler) -> parsing.Parser:
@@ -34,19 +34,19 @@ def add(commands: parsing.Commands) -> None:
 
     lab_run.add(below)
     of_a_lab("up", "build the lab, or converge the running one", up)
-    of_a_lab("down", "remove the lab, complete or not; keep layer 00", down)
+    of_a_lab("down", "remove the lab, even if incomplete; keep its persistent state (layer 00)", down)
     of_a_lab("status", "show the machines and their services", status)
     add_shell(of_a_lab("shell", "open a shell on a host, or run a command there", shell))
     of_a_lab("kubeconfig", "print the path of the administrator's kubeconfig", kubeconfig)
     of_a_lab("inventory", "print the path of the inventory with its variants, for `--inventory`", inventory)
-    of_a_lab("plan", "print the units of the bootstrap by layer, with needs and gates", plan)
+    of_a_lab("plan", "print the bootstrap units by layer, with dependencies and readiness checks", plan)
     parsing.command(below, "list", "list the labs on this machine, complete or not", labs, aliases=["labs"])
     add_layers(of_a_lab("layers", "run ./bootstrap.sh or tofu in the lab's checkout of platform/", layers))
-    of_a_lab("rehearse", "destroy the running lab and build it again, as an owner's cluster", rehearse)
+    of_a_lab("rehearse", "destroy and rebuild the running lab, as `rebuild` would", rehearse)
     lab_cache.add(below)
     lab_purge.add(below)
-    add_image(parsing.command(below, "image", "build the OCI image for nights in Kubernetes", image))
-    measured = parsing.command(below, "bench", "measure builds and outages; only in a checkout", bench)
+    add_image(parsing.command(below, "image", "build the OCI image for nightly runs in Kubernetes", image))
+    measured = parsing.command(below, "bench", "benchmark builds and outages; needs a source checkout", bench)
     measured.add_argument("parts", nargs="*", metavar="PART", help="`-- --help` lists the parts and options")
     measured.passes = True
 
@@ -68,7 +68,7 @@ def add_layers(parser: argparse.ArgumentParser) -> None:
 def add_image(parser: argparse.ArgumentParser) -> None:
     """Declare the options of ``image``."""
     parser.add_argument(
-        "--push", metavar="REGISTRY/NAME:TAG", help="push it there, with the credentials of `skopeo login`"
+        "--push", metavar="REGISTRY/NAME:TAG", help="push the image, with the credentials of `skopeo login`"
     )
 
 
@@ -159,13 +159,13 @@ def layers(given: argparse.Namespace) -> int:
 
 
 def kubeconfig(given: argparse.Namespace) -> Answer:
-    """The path of the administrator's kubeconfig."""
+    """Print the path of the administrator's kubeconfig."""
     file = _provider(given).attach().kubeconfig
     return Answer(str(file), {"kubeconfig": file})
 
 
 def labs(_given: argparse.Namespace) -> Answer:
-    """The labs of this machine."""
+    """List the labs on this machine."""
     from clusterspec.provisioning.lab import machine, sweep
 
     found = {lab: len(machine.running(lab)) for lab in sweep.labs()}
@@ -176,13 +176,13 @@ def labs(_given: argparse.Namespace) -> Answer:
 
 
 def inventory(given: argparse.Namespace) -> Answer:
-    """The path of the lab's inventory with its variants."""
+    """Print the path of the lab's inventory, with its variants applied."""
     file = lab_run.inventory_of(given)
     return Answer(str(file), {"inventory": file})
 
 
 def plan(given: argparse.Namespace) -> Answer:
-    """The units of the bootstrap."""
+    """Print the bootstrap units."""
     from clusterspec.inventory import load
     from clusterspec.provisioning.graph import picture
     from clusterspec.provisioning.lab.units import discovery
@@ -193,7 +193,7 @@ def plan(given: argparse.Namespace) -> Answer:
 
 
 def status(given: argparse.Namespace) -> Answer:
-    """The machines and their services; red unless all are up."""
+    """Show the machines and their services. The result is red unless all are up."""
     provider = _provider(given)
     from clusterspec.provisioning.lab import machine, supervisor
 
@@ -210,7 +210,7 @@ def status(given: argparse.Namespace) -> Answer:
         )
         states = tuple(supervisor.states(lab.root(host.name)))
         for state in states:
-            ends = f", ended {state.deaths} times ({state.last_exit})" if state.deaths else ""
+            ends = f", exited {state.deaths} times ({state.last_exit})" if state.deaths else ""
             lines.append(f"    {state.name:<26} {'up' if state.up else 'DOWN':<5} {state.seconds} s{ends}")
         services = [
             {"name": one.name, "up": one.up, "seconds": one.seconds, "ended": one.deaths} for one in states
@@ -224,7 +224,7 @@ def status(given: argparse.Namespace) -> Answer:
 
 
 def shell(given: argparse.Namespace) -> NoReturn:
-    """Become a shell, or a command, on a host of the lab."""
+    """Replace this process with a shell or a command on a lab host."""
     provider = _provider(given)
     from clusterspec.inventory.problem import Problem
     from clusterspec.provisioning.lab import machine, network
@@ -263,7 +263,7 @@ def image(given: argparse.Namespace) -> Answer:
 
 
 def bench(given: argparse.Namespace) -> int:
-    """Run the benchmarks, which are not installed."""
+    """Run the benchmarks, which exist only in a source checkout."""
     if paths.CHECKOUT is None:
         raise Failure("the benchmarks are not installed\n  to do: run them in a checkout")
     command = [sys.executable, "-m", "bench", *given.parts, *given.passed]

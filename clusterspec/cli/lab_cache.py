@@ -1,4 +1,4 @@
-"""``clusterspec lab cache``: the programs and images of the lab."""
+"""``clusterspec lab cache``: manage the lab's cached binaries and images."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from clusterspec.cli import parsing
 from clusterspec.cli.output import Answer, Failure
 
 _MORE = """\
-To raise the version of a Go module: change it in pins.toml and in the go.mod of its folder, put the hash of the new
+To upgrade a Go module: change it in pins.toml and in the go.mod of its folder, put the hash of the new
 version into go.sum, run `go list -mod=mod -deps tool` in the folder that --source lays out, put the sha256 of go.sum
-into pins.toml, and build. If Go had to raise other modules, go.sum gains thousands of lines: keep only those of the
-versions in go.mod. For a package of conda-forge, change its version, build and sha256 in pins.toml.
-CLUSTERSPEC_CACHE moves the cache."""
+into pins.toml, and build. If Go had to upgrade other modules, go.sum gains thousands of lines: keep only those of the
+versions in go.mod. For a conda-forge package, change its version, build and sha256 in pins.toml.
+Set CLUSTERSPEC_CACHE to change the location of the cache."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -33,7 +33,7 @@ def add(commands: parsing.Commands) -> None:
 
 def _cache(given: argparse.Namespace) -> Answer:
     if given.sha256 is not None and not given.restore:
-        raise Failure("--sha256 belongs to --restore")
+        raise Failure("--sha256 requires --restore")
     extras.require("lab")
     from clusterspec.provisioning.lab.artifacts import build, watching
 

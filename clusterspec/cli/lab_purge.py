@@ -1,4 +1,4 @@
-"""``clusterspec lab purge``: remove all that labs have put on this machine."""
+"""``clusterspec lab purge``: remove everything that labs have created on this machine."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ from clusterspec.cli.output import Answer, Failure, Status
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    about = "remove every lab of this machine, with layer 00 and the cache"
+    about = "remove every lab on this machine, including persistent state (layer 00) and the cache"
     parser = parsing.command(commands, "purge", about, _purge)
-    parser.add_argument("--yes", action="store_true", help="remove them; without it, they are only listed")
+    parser.add_argument("--yes", action="store_true", help="confirm the removal; by default, only list what would be removed")
 
 
 def _purge(given: argparse.Namespace) -> Answer:
     if sys.platform != "linux" or os.geteuid() != 0:
-        raise Failure("labs belong to root on Linux\n  to do: run the command as root")
+        raise Failure("removing labs requires root on Linux\n  to do: run the command as root")
     from clusterspec.provisioning.lab import purge, sweep
     from clusterspec.text import clean, listed
 

@@ -1,4 +1,4 @@
-"""``clusterspec lab run``: build the lab once from nothing, check it, and write the report."""
+"""``clusterspec lab run``: build the lab from scratch, test it, and write the report."""
 
 from __future__ import annotations
 
@@ -13,16 +13,16 @@ from clusterspec.cli import parsing, run
 from clusterspec.cli.output import Answer, Status
 
 USUAL = "not disruptive and not destroys and not thorough"
-"""What one build can be judged by in minutes."""
+"""The default marker expression: scenarios that test a single build within minutes."""
 _WORKERS = "auto"
 _MORE = """\
-Without a selection: the bootstrap scenarios that need no destroy, and the conformance.
-`--profile all` adds the destroy, the second build, the scan by testssl.sh and the disruptive scenarios."""
+By default, runs the conformance scenarios and the bootstrap scenarios that do not destroy the lab.
+`--profile all` adds destroying and rebuilding the lab, the testssl.sh scan and the disruptive scenarios."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    about = "install what is missing, build the lab from nothing, check it, and write the report"
+    about = "install missing dependencies, build the lab from scratch, test it, and write the report"
     parser = parsing.command(commands, "run", about, _run, "--run-dir", more=_MORE)
     add_inventory(parser)
     run.add_selection(parser, "all")
@@ -31,14 +31,14 @@ def add(commands: parsing.Commands) -> None:
 
 
 def add_inventory(parser: argparse.ArgumentParser) -> None:
-    """Declare the options that say which lab is meant."""
-    parsing.add(parser, "--inventory", default=paths.LAB_INVENTORY, help="another inventory of the lab")
+    """Add the options that select the lab."""
+    parsing.add(parser, "--inventory", default=paths.LAB_INVENTORY, help="use a different lab inventory")
     about = "a variant of the lab, such as `owner`; may be repeated"
     parser.add_argument("--variant", action="append", default=[], metavar="NAME", help=about)
 
 
 def inventory_of(given: argparse.Namespace) -> Path:
-    """The file of the inventory that these options choose."""
+    """Return the inventory file that ``--inventory`` and ``--variant`` select."""
     if not getattr(given, "variant", None):
         return given.inventory
     from clusterspec.provisioning.lab.variants import composition
@@ -47,7 +47,7 @@ def inventory_of(given: argparse.Namespace) -> Path:
 
 
 def selection(given: argparse.Namespace) -> list[str]:
-    """The scenarios of the run, as options of pytest."""
+    """Return the pytest options that select the scenarios."""
     usual = not (given.profile or given.marks or given.scenarios)
     return [*(["-m", USUAL] if usual else []), *run.selection(given), *(["--keep"] if given.keep else [])]
 
@@ -63,9 +63,9 @@ def _run(given: argparse.Namespace) -> Answer | Status:
     given.inventory = inventory_of(given)
     inventory = load(given.inventory)
     if inventory.cluster.provider != "lab":
-        raise Problem(f"{given.inventory} does not describe a lab", "run it by `clusterspec run`")
+        raise Problem(f"{given.inventory} does not describe a lab", "run it with `clusterspec run`")
     fixed.check(inventory)
-    # It checks this machine before it installs anything, and says itself what is wrong.
+    # setup.sh checks this machine before installing anything, and prints its own errors.
     level = "minimal" if variants.find_subset(inventory.cluster.variants) else "lab"
     setup = ["bash", str(paths.ROOT / "setup.sh"), sys.executable, "-", level]
     if subprocess.run(setup, stdout=sys.stderr.fileno(), check=False).returncode:

@@ -1,4 +1,4 @@
-"""``clusterspec check`` of a running cluster: from one snapshot, or with ``--network`` also by the specification."""
+"""``clusterspec check`` for a running cluster: one snapshot, plus read-only scenarios with ``--network``."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from clusterspec.provisioning import kubeconfig
 
 
 def answer(given: argparse.Namespace, owner: Owner) -> Answer:
-    """Judge the objects of the cluster of the kubeconfig, and write the report."""
+    """Check the objects of the kubeconfig's cluster and write the report."""
     with checking.prepared(given, owner.ca_file) as (redactor, roots):
         access = kubeconfig.find(given.kubeconfig, given.context)
         with _progress(f"checking {access.cluster_name}"):
             check = checking.Check(given, owner, access, redactor, roots)
             version = check.version()
-            # The alerts are found by the arguments of pods, which a snapshot does not keep.
+            # Alert sources are discovered from pod arguments, which a snapshot does not keep.
             snapshot, fingerprint = check.take(partial(ListCache, only=("pods",)) if given.network else None)
             asked = (*check.websites(snapshot), check.alerts(snapshot)) if given.network else ()
     recorded = check.record(snapshot, fingerprint, asked, version=version)
@@ -49,7 +49,7 @@ def _unavailable(given: argparse.Namespace, snapshot: health.Snapshot) -> list[d
 
 @contextlib.contextmanager
 def _progress(what: str) -> Generator[None]:
-    """On a terminal a line with the seconds so far, which is gone afterwards; elsewhere one line."""
+    """Show a temporary spinner with the elapsed time on a terminal; otherwise print one line."""
     if not sys.stderr.isatty():
         print(what, file=sys.stderr)
         yield
@@ -65,9 +65,9 @@ def _progress(what: str) -> Generator[None]:
 
 
 def with_network(given: argparse.Namespace, owner: Owner) -> Answer:
-    """Ask the hosts and the alerts, draft an inventory, and run all read-only scenarios that apply to it.
+    """Check hosts and alerts, discover an inventory, and run all read-only scenarios that apply.
 
-    All of them get the objects from one list of each kind.
+    These steps share a cache, so each resource kind is listed only once.
     """
     from clusterspec.cli import drafted, findings
 

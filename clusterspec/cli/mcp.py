@@ -1,4 +1,4 @@
-"""``clusterspec mcp``: the verdicts as tools for a coding agent, by the Model Context Protocol."""
+"""``clusterspec mcp``: expose the checks to a coding agent over the Model Context Protocol (MCP)."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from clusterspec.suites import INVENTORY
 
 _SKILL = paths.DEPLOY / "skills/clusterspec/SKILL.md"
 _MORE = """\
-The agent starts it, and speaks to it over standard input and output. Its tools are check, verify, backups, next_node
-and explain. They only read the cluster, and write only to the folder of saved runs.
-The cluster is the one of the context at its start, and no tool can choose another."""
+The agent starts this server and talks to it over standard input and output. The tools are check, verify, backups,
+next_node and explain. They only read the cluster, and write only to the folder of saved runs.
+The kubeconfig context is fixed when the server starts; no tool can select another cluster."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -22,7 +22,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.command(
         commands,
         "mcp",
-        "serve the verdicts to a coding agent, which can change nothing by them",
+        "run a read-only MCP server for coding agents",
         _mcp,
         *("--kubeconfig", "--context", "--run-dir"),
         more=_MORE,
@@ -32,9 +32,9 @@ def add(commands: parsing.Commands) -> None:
         "--accepted",
         type=parsing.path,
         metavar="FILE",
-        help=f"a TOML file with [[accepted]] findings, as for check (the checkout's {INVENTORY})",
+        help=f"a TOML file with [[accepted]] findings, as for check (default: the checkout's {INVENTORY})",
     )
-    parser.add_argument("--network", action="store_true", help="let check and verify also ask the websites")
+    parser.add_argument("--network", action="store_true", help="let check and verify also request the websites")
     check.add_authorities(parser)
     parser.add_argument("--skill", action="store_true", help="print the skill file instead")
     parser.set_defaults(optional_node=[], operators=[], disable=[], strict=False)
@@ -46,12 +46,12 @@ def _mcp(given: argparse.Namespace) -> Answer:
         return Answer(skill, {"skill": skill})
     extras.require("mcp")
     if given.output == "json":
-        raise Failure("standard output is the protocol's: leave out --output")
+        raise Failure("standard output is reserved for MCP: leave out --output")
     if given.ca_file and not given.network:
-        raise Failure("--ca-file is for the websites that --network asks")
+        raise Failure("--ca-file requires --network")
     folder = (given.repository or Path.cwd()).absolute()
     if not folder.is_dir():
-        raise Failure(f"--repository {given.repository} is no folder")
+        raise Failure(f"--repository {given.repository} is not a folder")
     from clusterspec.cli import mcp_server, mcp_tools, owner
     from clusterspec.provisioning import kubeconfig
 

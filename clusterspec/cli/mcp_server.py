@@ -1,4 +1,4 @@
-"""The server of ``clusterspec mcp``. Each call is a process of its own, which a cancellation ends."""
+"""The MCP server. Each tool call runs in its own process, which is stopped if the call is cancelled."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ NOTICE = (
 _VERDICTS = {status: status.colour for status in (Status.OK, Status.RED, Status.UNKNOWN)}
 _AT_ONCE = 4
 _PROGRESS_SECONDS = 10
-"""Clients give up on a call that stays silent."""
+"""The interval between progress notifications. Clients time out on a call that sends none."""
 _ERROR_LINES = 20
 
 
@@ -42,7 +42,7 @@ class _Ended(NamedTuple):
 
 
 def serve(setting: Setting) -> None:
-    """Answer on standard input and output until the client closes them."""
+    """Serve requests on standard input and output until the client closes them."""
     anyio.run(_serve, setting)
 
 
@@ -53,7 +53,7 @@ async def _serve(setting: Setting) -> None:
     server = Server(
         "clusterspec",
         version=paths.version(),
-        instructions=f"Verdicts on the Kubernetes cluster {setting.access.cluster_name}. The tools change nothing. "
+        instructions=f"Health checks for the Kubernetes cluster {setting.access.cluster_name}. The tools change nothing. "
         f"After every change to the cluster, call verify; report success only if it is green. {NOTICE}",
         on_list_tools=listed,
         on_call_tool=partial(_called, setting, anyio.Semaphore(_AT_ONCE)),
@@ -94,7 +94,7 @@ async def _called(
     call: types.CallToolRequestParams,
 ) -> types.CallToolResult:
     if call.name not in TOOLS:
-        return _error(f"there is no such tool; there are {text.listed([*TOOLS])}")
+        return _error(f"there is no such tool; the tools are {text.listed([*TOOLS])}")
     try:
         tool = TOOLS[call.name].model_validate(call.arguments or {})
     except ValidationError as error:
@@ -113,7 +113,7 @@ async def _called(
 
 
 async def _run(command: Command, progress: Callable[[str], Awaitable[None]]) -> _Ended:
-    """Each line of its standard error is progress, and the last one is repeated while it is silent."""
+    """Run a command and report each stderr line as progress. Repeat the last line while it is silent."""
     output, errors = bytearray(), bytearray()
 
     def lines() -> list[str]:
@@ -147,8 +147,8 @@ async def _run(command: Command, progress: Callable[[str], Awaitable[None]]) -> 
 def _result(tool: Tool, ended: _Ended) -> types.CallToolResult:
     if tool.answer() is None:
         return _error(ended.errors) if ended.status else _answer({"text": ended.output})
-    # A defect of the command also ends with 1, and prints no answer.
-    document: dict[str, Any] = {"error": ended.errors or f"the command has ended with status {ended.status}"}
+    # A crash also exits with status 1, but prints no JSON.
+    document: dict[str, Any] = {"error": ended.errors or f"the command exited with status {ended.status}"}
     with contextlib.suppress(ValueError):
         document = json.loads(ended.output)
     if "error" in document or ended.status not in _VERDICTS:

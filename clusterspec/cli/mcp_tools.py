@@ -1,6 +1,6 @@
-"""The tools of ``clusterspec mcp``: each turns an agent's arguments into one command line that only reads.
+"""The MCP tools. Each tool translates an agent's arguments into one read-only command line.
 
-The arguments are untrusted text. None names a file, a cluster or a program, and none can become an option.
+The arguments are untrusted. No argument selects a file, a cluster or a program, or can be parsed as an option.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from clusterspec.reports import ignoring
 Schema = dict[str, Any]
 _Namespace = Annotated[
     str,
-    Field(pattern=r"^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)?$", description="Only this one; by default all."),
+    Field(pattern=r"^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)?$", description="Limit to this namespace. Default: all namespaces."),
 ]
 _LONGEST_SECONDS = 3600
 _TEXTS: Schema = {"type": "array", "items": {"type": "string"}}
@@ -30,7 +30,7 @@ _OBJECTS: Schema = {"type": "array", "items": {"type": "object"}}
 
 @dataclass(frozen=True, slots=True)
 class Setting:
-    """What the owner has chosen at the start. folder: the checkout. out: that of the saved runs."""
+    """The server's startup options. ``folder`` is the checkout, and ``out`` holds the saved runs."""
 
     access: kubeconfig.Kubeconfig
     folder: Path
@@ -40,23 +40,23 @@ class Setting:
     authorities: Path | None = None
 
     def cluster(self) -> list[str]:
-        """Return the options that lead to the cluster of the start, whatever has happened to the kubeconfig."""
+        """Return the options that select the original cluster, even if the kubeconfig has since changed."""
         renewed = kubeconfig.of(self.access.path)
         return [f"--kubeconfig={renewed.path}", *_option("accepted", self.accepted)]
 
     def websites(self, option: str) -> list[str]:
-        """Return the options by which they are asked, if the owner wants that."""
+        """Return the options that enable the website checks, if the server was started with --network."""
         return [option, *_option("ca-file", self.authorities)] if self.network else []
 
     def empty_folder(self) -> Path:
-        """Return a working folder in which a command finds no inventory and no suite, which can name programs."""
+        """Return an empty working directory, because an inventory or suite in it could run programs."""
         ignoring.make(self.out)
         (self.out / "empty").mkdir(parents=True, exist_ok=True)
         return self.out / "empty"
 
 
 class Command(NamedTuple):
-    """The words after ``clusterspec``, and the working folder."""
+    """The arguments after ``clusterspec``, and the working directory."""
 
     words: Sequence[str]
     folder: Path
@@ -69,24 +69,24 @@ class Tool(BaseModel):
 
     @abstractmethod
     def command(self, setting: Setting) -> Command:
-        """Return what answers the call."""
+        """Build the command that handles the call."""
 
     @classmethod
     def answer(cls) -> Schema | None:
-        """Return the schema of the JSON that the command prints; None if it prints our own text."""
+        """Return the schema of the command's JSON output, or None if it prints built-in documentation."""
         return None
 
 
 class Check(Tool):
-    """Say what is broken in the cluster, why, and what to do next. It takes seconds.
+    """Report what is broken in the cluster, the root causes, and what to do next. Takes seconds.
 
-    Call it also before a change that is no commit: `verify` compares with it.
+    Also call this before a change made outside Git, so that `verify` has a baseline to compare with.
     """
 
     namespace: _Namespace = ""
 
     def command(self, setting: Setting) -> Command:
-        """With a bare --network it would run scenarios."""
+        """Build the command. A bare --network is avoided because it would run scenarios."""
         options = *_option("namespace", self.namespace), *setting.websites("--network=websites")
         return Command(
             ["check", "--short", f"--run-dir={setting.out}", *setting.cluster(), *options], setting.folder
@@ -94,30 +94,31 @@ class Check(Tool):
 
     @classmethod
     def answer(cls) -> Schema:
-        """That of --short. Later versions add keys."""
+        """Return the schema of --short, allowing for keys that later versions add."""
         brief = json.loads((paths.ROOT / "reports/brief.schema.json").read_text(encoding="utf-8"))
         del brief["$defs"]["entry"]["additionalProperties"]
         return {key: brief[key] for key in ("type", "required", "properties", "$defs")}
 
 
 class Verify(Tool):
-    """Wait until the cluster has applied a pushed commit and has settled, and say whether that broke anything.
+    """Wait until the cluster has applied a pushed commit and settled, then report whether anything broke.
 
-    It is red only for new problems. Unknown is no success: read `pending` and `undecided`. It can take minutes.
+    The verdict is red only for new problems. Unknown does not mean success: read `pending` and `undecided`. Can take
+    minutes.
     """
 
     revision: str = Field(
         default="",
         pattern=r"^([0-9A-Za-z_@][0-9A-Za-z_@./^~{}+-]*)?$",
         max_length=255,
-        description="A commit, or a name such as HEAD. By default what was pushed, or any change since the last check.",
+        description="A commit, or a ref such as HEAD. Default: the pushed commit, or any change since the last check.",
     )
     timeout_seconds: int = Field(
-        default=600, ge=1, le=_LONGEST_SECONDS, description="How long the cluster has to settle."
+        default=600, ge=1, le=_LONGEST_SECONDS, description="How long to wait for the cluster to settle."
     )
 
     def command(self, setting: Setting) -> Command:
-        """With an inventory it would run scenarios, which make objects."""
+        """Build the command without an inventory, whose scenarios would create objects."""
         in_git = any((place / ".git").exists() for place in (setting.folder, *setting.folder.parents))
         options = (
             *("--profile=none", f"--timeout={self.timeout_seconds}s", f"--run-dir={setting.out}"),
@@ -129,79 +130,79 @@ class Verify(Tool):
 
     @classmethod
     def answer(cls) -> Schema:
-        """That of a check, with the keys of a change."""
+        """Return the schema of ``check``, extended with the keys that describe a change."""
         schema = Check.answer()
         schema["properties"] |= {
             "revision": {"description": "The commit that the cluster has applied."},
             "compared_with": {"description": "The earlier run."},
-            "mended": {**_TEXTS, "description": "Problems that are gone."},
+            "mended": {**_TEXTS, "description": "Problems that the change resolved or that disappeared."},
             "still_there": {**_TEXTS, "description": "Problems from before the change."},
             "unrelated": {
                 **_TEXTS,
-                "description": "Problems that are new, and that the change has not brought.",
+                "description": "New problems that the change did not cause.",
             },
             "observed": {
                 "type": "string",
-                "description": "What the verdict rests on, and what was left out.",
+                "description": "The checks on which the verdict is based, and those that were skipped.",
             },
-            "pending": {**_TEXTS, "description": "What has not settled."},
+            "pending": {**_TEXTS, "description": "Syncs and rollouts that have not finished."},
         }
         return schema
 
 
 class Backups(Tool):
-    """List each volume claim and database with what backs it up. It is red if a backup fails, is overdue or is gone.
+    """List each PVC and database with its backups. Red if a backup fails, is overdue or was removed.
 
-    Call it before a change that may delete or migrate data.
+    Call this before a change that may delete or migrate data.
     """
 
     namespace: _Namespace = ""
 
     def command(self, setting: Setting) -> Command:
-        """It restores nothing."""
+        """Build the command, which only lists backups and restores nothing."""
         options = f"--run-dir={setting.out}", *_option("namespace", self.namespace)
         return Command(["backups", "--output=json", *setting.cluster(), *options], setting.folder)
 
     @classmethod
     def answer(cls) -> Schema:
-        """Its keys of the first level."""
+        """Return the schema of the top-level keys."""
         data = {
             **_OBJECTS,
-            "description": "A row for each claim and database, with the `state` of its backup.",
+            "description": "A row for each PVC and database, with the `state` of its backup.",
         }
         properties = {"data": data, "problems": _OBJECTS, "warnings": _OBJECTS, "remarks": _TEXTS}
         return {"type": "object", "properties": properties, "required": [*properties]}
 
 
 class NextNode(Tool):
-    """Say whether it is safe to drain and restart the next node. Only green means that it is."""
+    """Check whether it is safe to drain and restart the next node. Only a green verdict means safe."""
 
     wait_seconds: int = Field(
-        default=0, ge=0, le=_LONGEST_SECONDS, description="Ask again until it is safe, for so long."
+        default=0, ge=0, le=_LONGEST_SECONDS, description="Retry for up to this many seconds until it is safe."
     )
 
     def command(self, setting: Setting) -> Command:
-        """It drains nothing."""
+        """Build the command, which only checks and drains nothing."""
         waiting = _option("wait", f"{self.wait_seconds}s" if self.wait_seconds else None)
         return Command(["next-node", "--output=json", *setting.cluster(), *waiting], setting.folder)
 
     @classmethod
     def answer(cls) -> Schema:
-        """Its keys of the first level."""
+        """Return the schema of the top-level keys."""
         scenarios = {**_OBJECTS, "description": "Each condition, with its `verdict` and its `problems`."}
         properties = {"scenarios": scenarios, "remarks": _TEXTS}
         return {"type": "object", "properties": properties, "required": [*properties]}
 
 
 class Explain(Tool):
-    """Say what the `reason` of a finding or the id of a scenario means, and what to do. It does not ask the cluster."""
+    """Explain a finding's `reason` or a scenario id, and what to do. Does not contact the cluster."""
 
     name: str = Field(
-        pattern=r"^[0-9A-Za-z][0-9A-Za-z_./\[\] -]*$", max_length=255, description="Such as CrashLoopBackOff."
+        pattern=r"^[0-9A-Za-z][0-9A-Za-z_./\[\] -]*$", max_length=255, description="A reason or scenario id, such as CrashLoopBackOff."
     )
 
     def command(self, setting: Setting) -> Command:
-        """The name begins with no dash, so it is no option."""
+        """Build the command. The name cannot start with a dash, so it is never parsed as an option."""
         return Command(["explain", self.name], setting.empty_folder())
 
 
@@ -215,5 +216,5 @@ TOOLS: Mapping[str, type[Tool]] = {
 
 
 def _option(name: str, value: str | Path | None) -> list[str]:
-    """One word, so that the value is never taken for another option; none without a value."""
+    """Format an option as one argument, so its value cannot be parsed as an option. Omit it if unset."""
     return [f"--{name}={value}"] if value else []

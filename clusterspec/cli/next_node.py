@@ -20,16 +20,16 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
 _MORE = """\
-It judges only what a drain would break or would stop at, so a cluster that is red for something else can be green.
-It changes nothing, and connects only to the API server. With an inventory, `clusterspec run --profile next-node`
-also asks etcd's members and the registries."""
-_LIMITS = "etcd's members and the registries were not asked; `clusterspec run --profile next-node` does that"
+Checks only what a drain would break or be blocked by, so the result can be green despite unrelated problems.
+Changes nothing, and connects only to the API server. With an inventory, `clusterspec run --profile next-node`
+also queries the etcd members and the image registries."""
+_LIMITS = "etcd members and image registries were not checked; use `clusterspec run --profile next-node`"
 _PAUSE_SECONDS = 10.0
 
 
 @dataclass(frozen=True, slots=True)
 class _Result:
-    """Of one scenario. why: of the verdicts "unknown" and "unsupported"."""
+    """The result of one scenario. ``why`` explains an "unknown" or "unsupported" verdict."""
 
     id: str
     name: str
@@ -39,7 +39,7 @@ class _Result:
 
 
 class _Look(NamedTuple):
-    """notes: about what the owner has said, and nothing matches."""
+    """The results of one poll. ``notes`` reports user settings that match no object."""
 
     results: list[_Result]
     notes: list[str]
@@ -50,7 +50,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.command(
         commands,
         "next-node",
-        "say whether it is safe to drain and restart the next node; needs no inventory",
+        "check whether it is safe to drain and restart the next node; needs no inventory",
         _next_node,
         *("--kubeconfig", "--context"),
         more=_MORE,
@@ -60,7 +60,7 @@ def add(commands: parsing.Commands) -> None:
         type=parsing.seconds,
         default=0,
         metavar="TIME",
-        help="ask again until it is safe, for so long: 90s, 20m",
+        help="retry for up to this long until it is safe, such as 90s or 20m",
     )
     parser.add_argument(
         "--accepted",
@@ -73,10 +73,10 @@ def add(commands: parsing.Commands) -> None:
         action="append",
         default=[],
         metavar="NODE",
-        help="a node that may be away (repeatable)",
+        help="a node that may be offline (repeatable)",
     )
     parser.add_argument(
-        "--disable", action="append", default=[], metavar="REASON", help="switch off this rule (repeatable)"
+        "--disable", action="append", default=[], metavar="REASON", help="disable this rule (repeatable)"
     )
     parser.set_defaults(operators=[], strict=False)
 
@@ -106,7 +106,7 @@ def _next_node(given: argparse.Namespace) -> Answer:
 
 
 def _awaited(api: Api, stated: Owner, seconds: float) -> _Look:
-    """Return the last look. While a control-plane node restarts, the API may not answer."""
+    """Poll until a drain is safe, and return the last poll. The API may be down while a node restarts."""
     from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
     looks: list[_Look] = []
@@ -144,7 +144,7 @@ def _result(snapshot: Snapshot, check: Check, stated: Owner) -> _Result:
     problems = health.judge(snapshot, check, stated.accepted, datetime.now(UTC).date()).open
     if problems:
         return _Result(subject.id, subject.title, "fail", "", problems)
-    # A kind that was refused may hide a budget or a running backup.
+    # A kind that could not be listed may hide a PodDisruptionBudget or a running backup.
     if unread := subject.unread_in(snapshot):
         return _Result(subject.id, subject.title, "unknown", f"the kind {unread[0]} could not be listed", ())
     if seen.extent == "none":
@@ -169,7 +169,7 @@ def _lines(cluster: str, results: Sequence[_Result], remarks: Sequence[str]) -> 
     ]
     return console.joined(
         (
-            style.headline(cluster, f"{word} to take the next node", status.colour),
+            style.headline(cluster, f"{word} to drain the next node", status.colour),
             columns.lines((verdict, columns.Column()), rows, style),
             console.of_findings((problem for result in results for problem in result.problems), (), style),
             style.notes(remarks),

@@ -1,4 +1,4 @@
-"""``clusterspec nightly``: run the specification without a person, and report the outcome."""
+"""``clusterspec nightly``: run the specification unattended, and report the outcome."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ if TYPE_CHECKING:
     from clusterspec.nightly.install.plan import Plan
 
 _INSTALL = """\
-It writes a service and a timer of systemd, or applies a CronJob to the cluster. The service or a pod must then
-reach the cluster and every channel, and send a first heartbeat; only after that are nights scheduled."""
+Writes a systemd service and timer, or applies a CronJob to the cluster. Nightly runs are scheduled only after the
+service or a pod has reached the cluster and every notification channel, and has sent a first heartbeat."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    about = "run the specification without a person, and report the outcome"
+    about = "run the specification unattended, and report the outcome"
     parser, below = parsing.group(commands, "nightly", about)
     parser.implied = lambda words: "run" if not words or re.match("--(?!help$)", words[0]) else None
     run_parser = parsing.command(
-        below, "run", "run a night now (the default)", _night, "--context", "--run-dir", "--confirm-target"
+        below, "run", "start a nightly run now (the default)", _night, "--context", "--run-dir", "--confirm-target"
     )
     _add_run(run_parser)
     parser.default_command = run_parser
@@ -39,7 +39,7 @@ def add(commands: parsing.Commands) -> None:
         parsing.command(
             below,
             "install",
-            "schedule nights, and wait for a first heartbeat",
+            "schedule nightly runs, and wait for a first heartbeat",
             _install,
             *shared,
             more=_INSTALL,
@@ -50,7 +50,7 @@ def add(commands: parsing.Commands) -> None:
 def _add_scenarios(parser: parsing.Parser) -> None:
     run.add_suite(parser)
     parser.add_argument(
-        "--profile", "--tier", choices=PROFILES, default="conformance", help="the scenarios (conformance)"
+        "--profile", "--tier", choices=PROFILES, default="conformance", help="the scenarios to run (default: conformance)"
     )
 
 
@@ -60,35 +60,35 @@ def _add_run(parser: parsing.Parser) -> None:
     instead = parser.add_mutually_exclusive_group()
     instead.add_argument("--gate", choices=("before", "after"), help="run before and after an upgrade")
     instead.add_argument(
-        "--test-channels", action="store_true", help="only send a test message by each channel"
+        "--test-channels", action="store_true", help="only send a test message to each notification channel"
     )
     instead.add_argument(
         "--first-heartbeat",
         action="store_true",
-        help="only try the cluster and each channel, and send a heartbeat",
+        help="only test access to the cluster and each channel, and send a heartbeat",
     )
     parser.add_argument(
-        "--shard", metavar="I/N@NIGHT", help="run one of N parts of the scenarios; 0 ends the night"
+        "--shard", metavar="I/N@NIGHT", help="run shard I of N; shard 0 merges the results and reports them"
     )
 
 
 def _add_install(parser: parsing.Parser) -> None:
     _add_scenarios(parser)
-    parser.add_argument("--scheduler", choices=("systemd", "kubernetes"), default="systemd", help="(systemd)")
+    parser.add_argument("--scheduler", choices=("systemd", "kubernetes"), default="systemd", help="the scheduler to use (default: systemd)")
     when = parser.add_mutually_exclusive_group()
     when.add_argument(
-        "--at", type=_time, default="01:00", metavar="HH:MM", help="when a night begins (01:00)"
+        "--at", type=_time, default="01:00", metavar="HH:MM", help="the start time (default: 01:00)"
     )
     when.add_argument(
         "--every", type=_interval, metavar="INTERVAL", help="run this often instead, from 5m to 12h"
     )
-    parser.add_argument("--time-zone", metavar="ZONE", help="of --at (the machine's; for a CronJob UTC)")
+    parser.add_argument("--time-zone", metavar="ZONE", help="the time zone of --at (default: the machine's, or UTC for a CronJob)")
     parser.add_argument(
         "--wait",
         type=_seconds,
         default=600,
         metavar="SECONDS",
-        help="how long to wait for the heartbeat (600)",
+        help="how long to wait for the heartbeat (default: 600)",
     )
     parser.add_argument(
         "--write-to",
@@ -96,15 +96,15 @@ def _add_install(parser: parsing.Parser) -> None:
         metavar="FOLDER",
         help="only write the units or manifests to this folder",
     )
-    parser.add_argument("--name", help="systemd: the name of the units (the cluster's)")
-    parser.add_argument("--image", help="kubernetes: the image of clusterspec")
+    parser.add_argument("--name", help="systemd: the name of the units (default: the cluster name)")
+    parser.add_argument("--image", help="kubernetes: the clusterspec container image")
     parser.add_argument(
-        "--shards", type=int, metavar="N", help="kubernetes: divide a night among N more pods (0)"
+        "--shards", type=int, metavar="N", help="kubernetes: split each run across N additional pods (default: 0)"
     )
     parser.add_argument(
         "--wide-rights",
         action="store_true",
-        help="kubernetes: let the pods read every Secret, and enter every pod",
+        help="kubernetes: let the pods read every Secret, and exec into every pod",
     )
 
 
@@ -133,13 +133,13 @@ def _default_inventory() -> Path:
     if not Path(suites.INVENTORY).is_file():
         raise Failure(
             f"there is no {suites.INVENTORY} in this folder\n"
-            "  to do: name one by --inventory, or write one by `clusterspec init`"
+            "  to do: pass one with --inventory, or create one with `clusterspec init`"
         )
     return Path(suites.INVENTORY)
 
 
 def _suite(given: argparse.Namespace, file: Path) -> Path | None:
-    """The user's own scenarios, as `clusterspec run` finds them."""
+    """Find the user's own suite, in the same way as `clusterspec run`."""
     if given.suite and not suites.is_own(given.suite):
         raise Failure(f"--suite: {given.suite} has no conftest.py that names {suites.PLUGIN}")
     return next((each.root for each in suites.found(given.suite, file) if each.own), None)

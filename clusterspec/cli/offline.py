@@ -1,4 +1,4 @@
-"""``clusterspec check --snapshot``: the verdict on a file, without a cluster."""
+"""``clusterspec check --snapshot``: check a snapshot file without contacting a cluster."""
 
 from __future__ import annotations
 
@@ -27,7 +27,10 @@ def answer(
     expectations: Expectations | None = None,
     given: argparse.Namespace | None = None,
 ) -> Answer:
-    """Judge the objects in a file. namespace: only those in it. given: the options that choose form and folder."""
+    """Check the objects in a file, limited to ``namespace`` if it is set.
+
+    The command-line options select the output format and the folder of saved runs.
+    """
     began, is_example = time.monotonic(), parsing.recording(file) != file
     try:
         snapshot = health.load(parsing.recording(file)).expecting(expectations or Expectations())
@@ -45,7 +48,7 @@ def answer(
         raise Failure(f"{file} cannot be read: {error}") from None
     except health.MALFORMED_OBJECT_ERRORS as error:
         raise Failure(
-            f"{file} cannot be read: an object in it is not as the API has it ({type(error).__name__})"
+            f"{file} cannot be read: it contains a malformed Kubernetes object ({type(error).__name__})"
         ) from None
     accepted_findings = (cause for scenario in run.scenarios for cause in scenario.accepted)
     more = {
@@ -69,14 +72,14 @@ def answer(
 
 
 def _folder_of_example() -> Path:
-    """One of its own, so that the example is never the newest run of the user's cluster."""
+    """Return a separate folder for the example, so that it never becomes the user's newest run."""
     runs = paths.runs(Path.cwd())
     ignoring.make(runs)
     return runs / parsing.EXAMPLE
 
 
 def _saved(run: Run, out: Path) -> tuple[Run, Judged, Path | None]:
-    """Return the run as it was recorded, its verdict, and its page if that could be written."""
+    """Save a run. Return the recorded run, its verdict, and its HTML report if that could be written."""
     from clusterspec.reports.publish import PAGE
     from clusterspec.reports.recorder import Recorder
 

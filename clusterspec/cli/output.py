@@ -1,4 +1,4 @@
-"""How every command ends: its exit status, and its answer as text or as JSON."""
+"""Exit statuses, error handling, and text or JSON output for all commands."""
 
 from __future__ import annotations
 
@@ -26,15 +26,15 @@ class Status(IntEnum):
 
     @property
     def colour(self) -> str:
-        """That of an answer with this status."""
+        """The verdict for this status: "green", "red" or "unknown"."""
         return {Status.OK: "green", Status.RED: "red"}.get(self, "unknown")
 
 
 MEANINGS = {
     Status.OK: "green, or done",
-    Status.RED: "red: something does not hold",
+    Status.RED: "red: a check failed",
     Status.UNKNOWN: "unknown: the cluster could not be observed",
-    Status.REFUSED: "refused: consent is missing, it is another cluster, or another run is in progress",
+    Status.REFUSED: "refused: confirmation is missing, the cluster is the wrong one, or another run is in progress",
     Status.USAGE: "the command line or a file is wrong",
     Status.INTERRUPTED: "interrupted",
 }
@@ -42,13 +42,13 @@ MEANINGS = {
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """What a command has found: ``text`` is printed, or with ``--output json`` ``data`` and ``exit_status``."""
+    """A command's result. ``text`` is printed by default; ``--output json`` prints ``data`` and the status."""
 
     text: str = ""
     data: Mapping[str, object] = field(default_factory=dict[str, object])
     status: int = Status.OK
     compact: bool = False
-    """The JSON is one line."""
+    """Whether to print the JSON on one line."""
 
 
 class Failure(Exception):
@@ -63,19 +63,19 @@ Handler = Callable[[argparse.Namespace], "Answer | int"]
 
 
 def table() -> str:
-    """The exit statuses, for ``--help``."""
+    """Format the exit statuses for ``--help``."""
     return "\n".join(["exit status:", *(f"  {status:<4d} {text}" for status, text in MEANINGS.items())])
 
 
 def answered(handler: Handler, given: argparse.Namespace) -> int:
-    """Run a command and print its answer or its error; return the exit status."""
+    """Run a command, print its result or error, and return the exit status."""
     return int(printed(handler, given).status)
 
 
 def printed(handler: Handler, given: argparse.Namespace) -> Answer:
-    """Like ``answered``, but return the answer."""
+    """Run a command, print its result or error, and return the result."""
     as_json = getattr(given, "output", "") == "json" or getattr(given, "short", False)
-    answer = Answer(status=Status.INTERRUPTED)  # if the pipe breaks before there is one
+    answer = Answer(status=Status.INTERRUPTED)  # used if the pipe breaks early
     try:
         with _output_to_stderr() if as_json else contextlib.nullcontext():
             answer = _tried(handler, given)
@@ -85,13 +85,13 @@ def printed(handler: Handler, given: argparse.Namespace) -> Answer:
             print(answer.text.removesuffix("\n"))
         sys.stdout.flush()
     except BrokenPipeError:
-        # The reader of our pipe, such as `head`, has ended. The interpreter must not fail when it flushes the rest.
+        # The reader of our pipe, such as `head`, exited. The interpreter must not fail when it flushes the rest.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
     return answer
 
 
 def document(answer: Answer) -> str:
-    """The answer as one JSON object."""
+    """Format a result as one JSON object."""
     data = {**answer.data, "exit_status": int(answer.status)}
     if answer.compact:
         return json.dumps(data, separators=(",", ":"), default=str)
@@ -128,7 +128,7 @@ def _message(error: Exception) -> str:
 
 
 def _status_of(error: Exception) -> Status | None:
-    """The status for an error that a user can act on; None for a defect, whose traceback is wanted."""
+    """Return the exit status for a user-facing error, or None for a bug, which should show its traceback."""
     if isinstance(error, Failure):
         return error.status
     from clusterspec.inventory.problem import Problem, Refusal
@@ -141,7 +141,7 @@ def _status_of(error: Exception) -> Status | None:
         isinstance(error, Problem) and isinstance(error.__cause__, CannotObserve)
     ):
         return Status.UNKNOWN
-    # A wait that ran out, or a unit of a build that did not become ready, which has a log.
+    # A wait timed out, or a bootstrap unit did not become ready (such errors carry a log).
     if isinstance(error, AssertionError) or (isinstance(error, Problem) and hasattr(error, "log")):
         return Status.RED
     return Status.USAGE if isinstance(error, Problem | OSError) else None

@@ -1,4 +1,4 @@
-"""What the owner tells ``clusterspec check``: by options, and in a file that may be an inventory."""
+"""Loads the user's settings for ``clusterspec check`` from options and from a TOML file or inventory."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Owner:
-    """The findings that are accepted, and what the rules must know."""
+    """The user's accepted findings, rule settings and CA file."""
 
     accepted: tuple[Accepted, ...] = ()
     expectations: Expectations = Expectations()  # noqa: RUF009 - it is frozen
@@ -31,9 +31,9 @@ class Owner:
 
 
 def of(given: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
-    """Return both, checked. inventory: read if it exists, and no file is named.
+    """Load and validate the settings. ``inventory`` is read if it exists and ``--accepted`` is not set.
 
-    Raises ``Failure``, or the errors of the file.
+    Raises ``Failure``, or the file's validation errors.
     """
     from_file = _of_file(given.accepted, inventory)
     stated = from_file.expectations
@@ -52,7 +52,7 @@ def of(given: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
 
 
 def known_reasons(options: Iterable[str]) -> frozenset[str]:
-    """Return the reasons of ``--disable``, each of which may list several. Raises ``Failure`` for an unknown one."""
+    """Parse the ``--disable`` values, each of which may list several rules. Raises ``Failure`` if unknown."""
     reasons = [reason for option in options for reason in option.replace(",", " ").split()]
     for reason in reasons:
         if not is_known(reason):

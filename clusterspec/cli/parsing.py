@@ -1,4 +1,4 @@
-"""The grammar that all subcommands share: one spelling for each option, and errors that suggest what was meant."""
+"""Argument parsing for all subcommands: shared options, and errors with "did you mean" suggestions."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ else:
     Commands = Any
 
 EXAMPLE = "example"
-"""Names the shipped snapshot, unless the working folder has a file of this name."""
+"""The name of the bundled snapshot. A file of this name in the working directory takes precedence."""
 _LONGEST_SECONDS = 2**31
-"""Clocks and timers overflow beyond it."""
+"""The maximum duration. Larger values overflow clocks and timers."""
 
 
 def path(text: str) -> Path:
-    """A path of the command line. The shell does not expand ``~`` in ``--option=~/file``."""
+    """Parse a path argument and expand ``~``, which the shell does not do in ``--option=~/file``."""
     if not text:
         raise argparse.ArgumentTypeError("the path is empty")
     try:
@@ -36,12 +36,12 @@ def path(text: str) -> Path:
 
 
 def recording(file: Path) -> Path:
-    """The file that ``--snapshot`` means."""
+    """Resolve the value of ``--snapshot`` to a file."""
     return paths.EXAMPLE if str(file) == EXAMPLE and not file.exists() else file
 
 
 def seconds(text: str) -> float:
-    """A time of the command line."""
+    """Parse a duration argument into seconds."""
     found = durations.parse(text)
     if found is None or found > _LONGEST_SECONDS:
         raise argparse.ArgumentTypeError(f"{text!r} is not a time like 90s, 20m or 1h30m")
@@ -49,32 +49,32 @@ def seconds(text: str) -> float:
 
 
 SHARED: Mapping[str, Mapping[str, Any]] = {
-    "--inventory": {"type": path, "metavar": "FILE", "help": f"the description of the cluster ({INVENTORY})"},
-    "--kubeconfig": {"type": path, "metavar": "FILE", "help": "as for kubectl ($KUBECONFIG, ~/.kube/config)"},
-    "--context": {"metavar": "NAME", "help": "the context of the kubeconfig (its current one)"},
-    "--run-dir": {"type": path, "metavar": "FOLDER", "help": "the folder of saved runs (reports/out)"},
-    "--confirm-target": {"metavar": "NAME", "help": "the name of the cluster, as consent to disrupt it"},
+    "--inventory": {"type": path, "metavar": "FILE", "help": f"the file that describes the cluster (default: {INVENTORY})"},
+    "--kubeconfig": {"type": path, "metavar": "FILE", "help": "the kubeconfig file (default: $KUBECONFIG, ~/.kube/config)"},
+    "--context": {"metavar": "NAME", "help": "the kubeconfig context (default: the current context)"},
+    "--run-dir": {"type": path, "metavar": "FOLDER", "help": "the folder of saved runs (default: reports/out)"},
+    "--confirm-target": {"metavar": "NAME", "help": "the cluster name, to confirm that it may be disrupted"},
     "--output": {"choices": ("text", "json"), "default": "text", "help": "json: print one JSON object"},
 }
 """The options that mean the same in every command. All but ``--output`` are None if they are not given."""
 _LETTERS = {"--output": "-o"}
-"""As kubectl has them."""
+"""Short options, matching kubectl's."""
 
 
 class Parser(argparse.ArgumentParser):
     """A parser whose errors are one line with a suggestion, and end with ``Status.USAGE``.
 
     Attributes:
-        subcommands: the parsers below this one, by name and alias.
-        implied: for the remaining words, the subcommand that is meant if they name none.
+        subcommands: the subparsers, by name and alias.
+        implied: returns the default subcommand for arguments that do not name one.
         default_command: the subcommand whose options ``--help`` also shows.
-        passes: whether words after ``--`` are kept, as ``passed``, for another program.
-        passed_for: says so after an unknown option.
+        passes: whether arguments after ``--`` are kept, as ``passed``, for another program.
+        passed_for: the hint about ``--`` that is added to an unknown-option error.
 
     """
 
     def __init__(self, **settings: Any) -> None:
-        # An abbreviation would be a second spelling, which the next option takes away.
+        # An abbreviation that works today could become ambiguous when an option is added.
         settings.setdefault("allow_abbrev", False)
         settings.setdefault("formatter_class", argparse.RawDescriptionHelpFormatter)
         super().__init__(**settings)
@@ -82,7 +82,7 @@ class Parser(argparse.ArgumentParser):
         self.implied: Callable[[Sequence[str]], str | None] = lambda _: None
         self.default_command: Parser | None = None
         self.passes = False
-        self.passed_for = "options of pytest follow after --"
+        self.passed_for = "put pytest options after --"
         self._as_json = False
 
     def format_help(self) -> str:
@@ -91,7 +91,7 @@ class Parser(argparse.ArgumentParser):
         return f"{own_help}\n{self.default_command.format_help()}" if self.default_command else own_help
 
     def read(self, arguments: Sequence[str]) -> argparse.Namespace:
-        """Parse a command line, in which shared options may also stand before the subcommand. Raises SystemExit."""
+        """Parse a command line, in which shared options may also come before the subcommand. Raises SystemExit."""
         words = list(arguments)
         joined = {f"{option}={value}" for option, value in pairwise(words)}
         self._as_json = not {"--output=json", "-o=json", "-ojson", "--short"}.isdisjoint({*words, *joined})
@@ -152,7 +152,7 @@ class Parser(argparse.ArgumentParser):
 
 
 def meant(word: str, known: Iterable[str]) -> str:
-    """The end of a message about an unknown word: "; did you mean …?", or "" if nothing is similar."""
+    """Return a "; did you mean …?" suffix for an unknown word, or "" if nothing is similar."""
     words = list(known)
     near = difflib.get_close_matches(word, words, n=3, cutoff=0.7)
     near = near or [each for each in words if word.strip("-") and word.strip("-") in each][:3]
@@ -160,14 +160,14 @@ def meant(word: str, known: Iterable[str]) -> str:
 
 
 def commands(parser: Parser) -> Commands:
-    """Let a parser have subcommands."""
+    """Add subcommand support to a parser."""
     made = parser.add_subparsers(title="commands", metavar="COMMAND", parser_class=Parser, prog=parser.prog)
     parser.subcommands = made.choices
     return made
 
 
 def list_in_groups(parser: Parser, below: Commands, groups: Mapping[str, Sequence[str]]) -> None:
-    """Let ``--help`` list the subcommands under these titles, above the options. groups: their modules."""
+    """Group the subcommands in ``--help``, above the options. ``groups`` maps titles to module names."""
     # argparse has one list of subcommands, and no public way to divide it.
     rows = {row.dest.replace("-", "_"): row for row in below._get_subactions()}  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
     sections = parser._action_groups  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
@@ -194,9 +194,9 @@ def command(
     more: str = "",
     aliases: Sequence[str] = (),
 ) -> Parser:
-    """Declare a command, with ``--output`` and these other options of ``SHARED``; return its parser.
+    """Register a command with ``--output`` and the named ``SHARED`` options, and return its parser.
 
-    about: one line without a capital and a full stop. more: the rest of its ``--help``.
+    ``about`` is a one-line summary in lower case without a full stop. ``more`` is the rest of the ``--help`` text.
     """
     description = "\n\n".join(filter(None, (_sentence(about), more)))
     parser = below.add_parser(name, help=about, description=description, aliases=aliases)
@@ -207,7 +207,7 @@ def command(
 
 
 def add(parser: argparse.ArgumentParser, option: str, **changed: Any) -> None:
-    """Add an option of ``SHARED``, with another help or default."""
+    """Add an option from ``SHARED``, optionally overriding its help or default."""
     letter = [_LETTERS[option]] if option in _LETTERS else []
     argument = parser.add_argument(*letter, option, **{**SHARED[option], **changed})
     if option == "--context":
@@ -217,7 +217,7 @@ def add(parser: argparse.ArgumentParser, option: str, **changed: Any) -> None:
 def add_checkout(parser: argparse.ArgumentParser) -> None:
     """Add ``--repository`` to a command that verifies commits."""
     parser.add_argument(
-        "--repository", type=path, metavar="FOLDER", help="the checkout that names commits (this folder)"
+        "--repository", type=path, metavar="FOLDER", help="the Git checkout used to resolve commits (default: .)"
     )
 
 
@@ -229,7 +229,7 @@ def _contexts(parsed_args: argparse.Namespace, **_: object) -> list[str]:
 
 
 def offer_scenarios(argument: argparse.Action) -> None:
-    """Let completion offer the ids and chapters of scenarios for an argument."""
+    """Enable shell completion of scenario ids and categories for an argument."""
 
     def offered(**_: object) -> list[str]:
         return names()
@@ -238,7 +238,7 @@ def offer_scenarios(argument: argparse.Action) -> None:
 
 
 def inventory_file(given: argparse.Namespace) -> Path | None:
-    """The inventory of the command line, or that in the working folder; None if there is neither."""
+    """Return the ``--inventory`` file, or else the inventory in the working directory, or else None."""
     return given.inventory or (Path(INVENTORY) if Path(INVENTORY).is_file() else None)
 
 

@@ -1,4 +1,4 @@
-"""``clusterspec run --preflight``: try all that a run needs, and say what is missing."""
+"""``clusterspec run --preflight``: test the prerequisites of a run and report the missing ones."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.runner.options import find_own_tools
 
 
 def tried(given: argparse.Namespace) -> Answer:
-    """Try the API, the vantage points, programs, credentials and permissions of ``given.inventory``."""
+    """Test the API, vantage points, programs, credentials and permissions that the inventory requires."""
     inventory = cluster.described(given, given.inventory)
     if inventory.cluster.provider == "lab":
         provider_for(inventory, Options()).check()

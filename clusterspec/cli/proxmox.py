@@ -1,4 +1,4 @@
-"""``clusterspec proxmox``: the commands of an inventory's ``[power]`` for machines of Proxmox VE."""
+"""``clusterspec proxmox``: power commands for Proxmox VE machines, for use in an inventory's ``[power]``."""
 
 from __future__ import annotations
 
@@ -10,27 +10,27 @@ from clusterspec.cli.output import Answer, Failure
 
 VARIABLE = "PROXMOX_VE_API_TOKEN"
 _MORE = f"""\
-`off` is a power cut, not a shutdown. Each prints `on` or `off` when the machine is so. The API token,
+`off` is a power cut, not a shutdown. Each action prints the resulting state, `on` or `off`. The API token,
 USER@REALM!NAME=SECRET, is read from --token-file or ${VARIABLE}; it needs VM.Audit and VM.PowerMgmt."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     parser = parsing.command(
-        commands, "proxmox", "switch a virtual machine of Proxmox VE, for [power]", _proxmox, more=_MORE
+        commands, "proxmox", "power a Proxmox VE virtual machine on or off, for [power]", _proxmox, more=_MORE
     )
     parser.add_argument("action", choices=("off", "on", "status"), help="what to do")
     parser.add_argument("machine", metavar="NAME", help="the name of the virtual machine")
-    parser.add_argument("--url", required=True, help="of the API: https://HOST:8006")
+    parser.add_argument("--url", required=True, help="the API URL: https://HOST:8006")
     parser.add_argument("--host", required=True, metavar="NAME", help="the name of the host in Proxmox")
     parser.add_argument(
-        "--ids", required=True, type=_ids, metavar="ID,…", help="the only machines that may be switched"
+        "--ids", required=True, type=_ids, metavar="ID,…", help="the IDs of the only VMs that may be switched"
     )
     parser.add_argument(
-        "--token-file", type=parsing.path, metavar="FILE", help=f"has the token; default: ${VARIABLE}"
+        "--token-file", type=parsing.path, metavar="FILE", help=f"the file with the API token; default: ${VARIABLE}"
     )
     parser.add_argument(
-        "--roots", type=parsing.path, metavar="FILE", help="the API's authority; default: the system's"
+        "--roots", type=parsing.path, metavar="FILE", help="the API's CA certificate; default: the system trust store"
     )
 
 
@@ -38,7 +38,7 @@ def _ids(text: str) -> frozenset[int]:
     try:
         return frozenset(map(int, text.split(",")))
     except ValueError:
-        raise argparse.ArgumentTypeError("write numbers with commas between them") from None
+        raise argparse.ArgumentTypeError("expected comma-separated numbers") from None
 
 
 def _proxmox(given: argparse.Namespace) -> Answer:

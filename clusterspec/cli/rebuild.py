@@ -1,4 +1,4 @@
-"""``clusterspec rebuild``: destroy a cluster of yours and build it again, by your own layers or commands."""
+"""``clusterspec rebuild``: destroy and rebuild your cluster with your own Terraform layers or commands."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ if TYPE_CHECKING:
 INTERRUPTED = "if something was destroyed, repeat the command with --resume"
 _TYPED = 8
 _MORE = """\
-The first run only plans. It prints what would be deleted and lost, and how you agree to it.
-With --plan it changes nothing and needs no inventory: it judges an everyday plan before you apply it."""
+The first run only plans. It prints what would be deleted and lost, and the command that confirms the plan.
+With --plan, it only checks a Terraform or OpenTofu plan before you apply it, and needs no inventory."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -31,7 +31,7 @@ def add(commands: parsing.Commands) -> None:
         parsing.command(
             commands,
             "rebuild",
-            "destroy a cluster of yours and build it again, by your own layers or commands",
+            "destroy and rebuild your cluster with your own Terraform layers or commands",
             rebuild,
             more=_MORE,
         )
@@ -39,17 +39,17 @@ def add(commands: parsing.Commands) -> None:
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    """Declare the options. What is destroyed is always named: no inventory is taken from the working folder."""
+    """Add the options. For safety, the inventory in the working directory is never used implicitly."""
     parser.set_defaults(interrupted=INTERRUPTED)
     parsing.add(parser, "--inventory", help="the description of the cluster; required without --plan")
-    parsing.add(parser, "--confirm-target", help="the name of the cluster, as consent to destroy it")
+    parsing.add(parser, "--confirm-target", help="the cluster name, to confirm that it may be destroyed")
     parser.add_argument("--confirm-plan", metavar="SHA256", help="the hash that the first run printed")
-    parser.add_argument("--resume", action="store_true", help="continue a rebuild that was cut")
-    parser.add_argument("--destroy-only", action="store_true", help="stop before the procedure")
+    parser.add_argument("--resume", action="store_true", help="continue an interrupted rebuild")
+    parser.add_argument("--destroy-only", action="store_true", help="destroy the cluster without rebuilding it")
     parser.add_argument(
         "--procedure",
         choices=("repeat", "skip"),
-        help="with --resume: run the procedure again although it has built every layer, or not although it has not",
+        help="with --resume: repeat the build procedure even if it completed, or skip it even if it did not",
     )
     parser.add_argument(
         "--draft", type=parsing.path, metavar="FOLDER", help="print a draft of [rebuild] for this checkout"
@@ -61,15 +61,15 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         "--plan",
         type=parsing.path,
         metavar="FILE",
-        help="only judge this output of `tofu show -json`: red if it destroys a machine, a disk or a key",
+        help="only check this output of `tofu show -json`: red if it destroys a machine, a disk or a key",
     )
     parser.add_argument(
-        "--allow", action="append", metavar="ADDRESS", help="with --plan: a loss that is meant; * is any text"
+        "--allow", action="append", metavar="ADDRESS", help="with --plan: a resource that may be destroyed (* is a wildcard)"
     )
 
 
 def rebuild(given: argparse.Namespace) -> Answer:
-    """Plan, or with consent destroy and build."""
+    """Print the plan, or destroy and rebuild the cluster if the plan is confirmed."""
     from clusterspec.inventory import load
     from clusterspec.inventory.problem import Problem
     from clusterspec.provisioning.consent import Consent
@@ -117,7 +117,7 @@ def _everyday(given: argparse.Namespace) -> Answer:
     for name in "confirm_target confirm_plan resume destroy_only procedure draft ephemeral".split():  # noqa: SIM905
         if getattr(given, name):
             raise Failure(
-                f"--plan only judges a file, and cannot be combined with --{name.replace('_', '-')}"
+                f"--plan only checks a file, and cannot be combined with --{name.replace('_', '-')}"
             )
     described = load(given.inventory).rebuild if given.inventory else None
     return rebuild_plan.answer(given.plan, given.allow or (), described)
@@ -141,7 +141,7 @@ def _destroyed(run: Run) -> Answer:
 
 
 def _rebuilt(run: Run) -> Answer:
-    """Red if the procedure has failed after it had built everything: it needed help."""
+    """Report a completed rebuild. The result is red if the procedure built everything but still failed."""
     from clusterspec.provisioning.rebuild import procedure
 
     name, identity = run.site.name, (run.journal.last("built") or {}).get("identity")
@@ -149,14 +149,14 @@ def _rebuilt(run: Run) -> Answer:
     failed = f", but {attempt.end} ({attempt.log})" if attempt and attempt.code != 0 else ""
     judge = shlex.join(["clusterspec", "run", f"--inventory={run.file}"])
     return Answer(
-        f'{name} was rebuilt{failed}. Now update cluster.identity to "{identity}", and judge it:\n    {judge}',
+        f'{name} was rebuilt{failed}. Now update cluster.identity to "{identity}", and test it:\n    {judge}',
         {"cluster": name, "destroyed": True, "rebuilt": True, "identity": identity},
         Status.RED if failed else Status.OK,
     )
 
 
 def _agrees(agreement: Agreement) -> bool:
-    """Ask on a terminal."""
+    """Ask the user to confirm the plan. Return False if there is no terminal."""
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         return False
     print(agreement)

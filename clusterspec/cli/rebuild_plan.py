@@ -1,4 +1,4 @@
-"""What ``clusterspec rebuild --plan`` says of an everyday plan of Terraform or OpenTofu."""
+"""``clusterspec rebuild --plan``: check whether a Terraform or OpenTofu plan destroys data."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _VERDICTS = {Status.OK: "green", Status.RED: "red", Status.UNKNOWN: "unknown"}
 
 
 def answer(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> Answer:
-    """Judge the plan in a file. allowed: globs of the addresses whose loss is meant."""
+    """Check the plan in a file. ``allowed`` holds globs of resource addresses that may be destroyed."""
     machines = [rebuild.machines.resources] if rebuild and rebuild.machines else []
     judged = everyday.judge(everyday.load(file), rebuild.protected if rebuild else (), machines)
     counting = [loss for loss in judged.losses if loss.what or not loss.judged]
@@ -28,7 +28,7 @@ def answer(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> Answe
     status = Status.RED if refused else Status.UNKNOWN if unjudged or judged.doubts else Status.OK
     lines = [
         *map(_line, refused),
-        *(f"not judged: {_line(loss)}" for loss in unjudged),
+        *(f"not checked: {_line(loss)}" for loss in unjudged),
         *(f"allowed: {_line(loss)}" for loss in meant),
         *(f"note: {_line(loss)}" for loss in others),
         *(f"unknown: {doubt}" for doubt in judged.doubts),
@@ -36,14 +36,14 @@ def answer(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> Answe
     changes = f"The plan changes {counted(judged.changes, 'resource')}"
     if refused:
         option = shlex.quote(f"--allow={refused[0].address}")
-        lines.append(f"red: {changes}, and destroys what holds data or an identity.")
-        lines.append(f"Do not apply it. If a loss is meant, name it: {option}")
+        lines.append(f"red: {changes}, and destroys a resource that holds data or an identity.")
+        lines.append(f"Do not apply it. If the loss is intended, allow it: {option}")
     elif judged.doubts:
         lines.append(f"unknown: {changes}, and may do more than it shows.")
     elif unjudged:
         option = shlex.quote(f"--allow={unjudged[0].address}")
         lines.append(f"unknown: {changes}, and it is not known whether that destroys data.")
-        lines.append(f"Read the plan. If a change is meant, name it: {option}")
+        lines.append(f"Read the plan. If the change is intended, allow it: {option}")
     else:
         further = "further " * bool(meant)
         lines.append(f"green: {changes}, and replaces or deletes no {further}machine, disk, database or key.")

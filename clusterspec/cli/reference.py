@@ -1,4 +1,4 @@
-"""The rules in words. ``python -m clusterspec.cli.reference`` writes them to ``docs/findings.md``."""
+"""The rule reference. ``python -m clusterspec.cli.reference`` writes it to ``docs/findings.md``."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ PAGE = paths.ROOT / "docs/findings.md"
 _INTRODUCTION = """\
 # Findings
 
-<!-- `make reference` generates this page from the rules, each of which stands beside the code that applies it. -->
+<!-- `make reference` generates this page from the rules, each of which is defined next to the code that applies it. -->
 
-Every rule, by the reason that its findings have. `clusterspec explain REASON` prints one,
+This page lists every rule by name (the `reason` of its findings). `clusterspec explain REASON` prints one,
 `clusterspec check --rules` lists them, and `--disable REASON` switches one off.
 
 | level | means |
 |---|---|
-| problem | Something fails, and the objects or an observation confirm it. It is red. |
-| warning | A log or a heuristic alone says so. It is red with `--strict`, or if a second fact confirms it. |
-| on a path | It may be meant, so it counts only as the cause of another failure. |
+| problem | Something fails, and the objects or an observation confirm it. The result is red. |
+| warning | Based only on a log or a heuristic. Red with `--strict`, or if other evidence confirms it. |
+| on a path | The state may be intended, so it is reported only as the root cause of another failure. |
 
-A finding with a word that is not listed here has it from the object's own condition, status or Event: see
-[ConditionFailed](#conditionfailed), [StatusFailed](#statusfailed) and [EventRepeats](#eventrepeats).
-Or it is the name of an alert: see [AlertFiring](#alertfiring).
+If a finding's reason is not listed here, it was copied from the object's own condition, status or Event (see
+[ConditionFailed](#conditionfailed), [StatusFailed](#statusfailed) and [EventRepeats](#eventrepeats)),
+or it is the name of an alert (see [AlertFiring](#alertfiring)).
 
 A former reason still matches in `[[accepted]]` and `--disable`. So does the slug of a known issue, which JSON output
 and saved runs contain. A slug under "Known issues" matches only that special case of its rule.
@@ -36,7 +36,7 @@ _OF_SCENARIOS = "Requests, probes and scenarios"
 
 
 def scenario_of(rule: Rule) -> str:
-    """Return the id of the scenario that reports its findings; "" if they count only on a path."""
+    """Return the id of the scenario that reports a rule's findings, or "" if they are only root causes."""
     return "" if rule.check == "other" else definitions.scenario_of(rule.check).id
 
 
@@ -47,7 +47,7 @@ def level_of(rule: Rule) -> str:
 
 
 def facts(rule: Rule) -> dict[str, str]:
-    """Return what is declared of a rule beside its summary, by label."""
+    """Return a rule's attributes other than its summary, keyed by label."""
     declared = {
         "Level": level_of(rule),
         "Scenario": scenario_of(rule),
@@ -71,7 +71,7 @@ def _duration(seconds: float) -> str:
 
 
 def page() -> str:
-    """Return the text of the page."""
+    """Render the reference page as Markdown."""
     others = [package for package in catalogue.PACKAGES if package not in catalogue.OF_OBJECTS]
     parts = [_INTRODUCTION]
     for title, packages in ((_OF_OBJECTS, catalogue.OF_OBJECTS), (_OF_SCENARIOS, others)):
@@ -105,7 +105,7 @@ def _section(rule: Rule) -> str:
 
 
 def _row(rule: Rule) -> str:
-    """A rule without examples, whose scenario says what is expected."""
+    """Format a rule without examples as a table row. Its scenario documents the expected behaviour."""
     notable = facts(rule).items() - {("Level", "problem"), ("To do", rule.remediation)}
     means = " ".join([rule.summary, *(f"{label}: {words}." for label, words in sorted(notable))])
     cells = (cell.replace("|", r"\|") for cell in (f"`{rule.reason}`", means, rule.remediation))

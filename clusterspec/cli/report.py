@@ -1,4 +1,4 @@
-"""``clusterspec report``: saved runs, their history, and what is derived from them."""
+"""``clusterspec report``: inspect, compare and re-evaluate saved runs."""
 
 from __future__ import annotations
 
@@ -19,37 +19,37 @@ if TYPE_CHECKING:
     from clusterspec.reports.model import Run
 
 ROLES = ("readonly", "conformance", "disruptive")
-"""The profiles that have roles of their own."""
+"""The profiles that have their own RBAC roles."""
 _RUN_ID = re.compile(r"\d{8}T\d{6}Z-[0-9a-f]+")
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser, below = parsing.group(commands, "report", "judge a saved run again, compare runs, pin a baseline")
+    parser, below = parsing.group(commands, "report", "re-evaluate a saved run, compare runs, or record expected results")
     parser.implied = _implied
-    parser.epilog = "Without a command: judge. `clusterspec report RUN` judges that run."
+    parser.epilog = "The default command is `judge`: `clusterspec report RUN` re-evaluates that run."
     judging = parsing.command(
         below,
         "judge",
-        "judge a run again, by today's rules and causes, and write its report",
+        "re-evaluate a run with the current rules, and write its report",
         judge,
         "--run-dir",
     )
     judging.add_argument(
-        "run", nargs="?", type=parsing.path, metavar="RUN", help="its id or folder (the newest)"
+        "run", nargs="?", type=parsing.path, metavar="RUN", help="the run's id or folder (default: the newest run)"
     )
     add_judging(judging)
     parser.default_command = judging
 
     comparing = parsing.command(below, "compare", "show what changed between two runs", _compare, "--run-dir")
     comparing.add_argument(
-        "then", nargs="?", metavar="A", help="id or date of a run (the last green one, or else the previous)"
+        "then", nargs="?", metavar="A", help="id or date of a run (default: the last green one, or else the previous)"
     )
-    comparing.add_argument("now", nargs="?", metavar="B", help="id or date of a later run (the newest)")
-    asking = parsing.command(below, "why", "show since when a scenario is red, and why", _why, "--run-dir")
-    asking.add_argument("scenario", metavar="SCENARIO", help="its id, or words of its name")
+    comparing.add_argument("now", nargs="?", metavar="B", help="id or date of a later run (default: the newest)")
+    asking = parsing.command(below, "why", "show when a scenario started failing, and why", _why, "--run-dir")
+    asking.add_argument("scenario", metavar="SCENARIO", help="the scenario's id, or words from its name")
     for each in (comparing, asking):
-        each.add_argument("--cluster", metavar="NAME", help="the cluster (the one that was tested last)")
+        each.add_argument("--cluster", metavar="NAME", help="the cluster (default: the one tested last)")
     parsing.command(
         below, "fleet", "write a page with one row for each cluster", _fleet, "--run-dir"
     ).add_argument(
@@ -57,11 +57,11 @@ def add(commands: parsing.Commands) -> None:
         nargs="*",
         type=parsing.path,
         metavar="FOLDER",
-        help="instead, one for each line of the roadmap: by the newest results of every cluster and variant "
-        "of the lab, also of the runs in these folders",
+        help="write one row per roadmap item instead, using the newest results of every cluster and lab variant, "
+        "including the runs in these folders",
     )
     parsing.command(
-        below, "import", "take runs that were recorded elsewhere into the history", _import, "--run-dir"
+        below, "import", "import runs that were recorded elsewhere into the history", _import, "--run-dir"
     ).add_argument(
         "places", nargs="+", type=parsing.path, metavar="FOLDER", help="a run, or a folder with runs"
     )
@@ -71,12 +71,12 @@ def add(commands: parsing.Commands) -> None:
 
 def add_judging(parser: argparse.ArgumentParser) -> None:
     """Declare the options of ``judge``."""
-    parser.add_argument("--forget-pins", action="store_true", help="do not compare with the pinned scenarios")
+    parser.add_argument("--forget-pins", action="store_true", help="do not compare with the expected results (the pins file)")
     parser.add_argument("--forget-expected", dest="forget_pins", action="store_true", help=argparse.SUPPRESS)
     parser.add_argument(
         "--require-finished",
         action="store_true",
-        help="write nothing; fail unless the run ended with a green verdict, which a killed one cannot report",
+        help="write nothing; fail unless the run finished with a green verdict (detects killed runs)",
     )
 
 
@@ -84,30 +84,30 @@ def _add_pin(below: parsing.Commands) -> None:
     parser = parsing.command(
         below,
         "pin",
-        "write the baseline beside the inventory: the expected verdict of every scenario",
+        "write the expected result of every scenario to a pins file next to the inventory",
         _pin,
         *("--inventory", "--run-dir"),
         more="From then on, a run fails if a scenario that has run before is missing or unsupported.",
     )
     run.add_suite(parser)
-    parser.add_argument("--from-run", action="store_true", help="add what the newest run found unsupported")
+    parser.add_argument("--from-run", action="store_true", help="also record the scenarios that were unsupported in the newest run")
 
 
 def _add_rights(below: parsing.Commands) -> None:
     parser = parsing.command(
-        below, "rights", "print a service account with the least roles for a profile", rights, "--run-dir"
+        below, "rights", "print a ServiceAccount with least-privilege RBAC roles for a profile", rights, "--run-dir"
     )
-    parsing.add(parser, "--inventory", help=f"permit the Secrets of this inventory ({suites.INVENTORY})")
-    parser.add_argument("--profile", choices=ROLES, default=ROLES[0], help=f"the scenarios ({ROLES[0]})")
-    parser.add_argument("run", nargs="?", type=parsing.path, metavar="RUN", help="by this run, as --from-run")
+    parsing.add(parser, "--inventory", help=f"grant access to this inventory's Secrets (default: {suites.INVENTORY})")
+    parser.add_argument("--profile", choices=ROLES, default=ROLES[0], help=f"the scenarios to allow (default: {ROLES[0]})")
+    parser.add_argument("run", nargs="?", type=parsing.path, metavar="RUN", help="like --from-run, but use this run")
     parser.add_argument(
-        "--from-run", action="store_true", help="by what the newest run needed, your own scenarios included"
+        "--from-run", action="store_true", help="use the permissions that the newest run needed, including your own scenarios"
     )
     parser.add_argument("--save", action="store_true", help="in a checkout: update deploy/rbac from the run")
 
 
 def _implied(words: Sequence[str]) -> str | None:
-    """``judge``, unless the words ask for help or begin with what can only be a misspelt command."""
+    """Return the default subcommand, unless the arguments request help or look like a misspelt command."""
     first = words[0] if words else "."
     named = first.startswith(("-", "~")) or "/" in first or _RUN_ID.fullmatch(first) or Path(first).exists()
     return "judge" if named and first not in {"-h", "--help"} else None
@@ -118,7 +118,7 @@ def _out(given: argparse.Namespace) -> Path:
 
 
 def _saved(given: argparse.Namespace) -> tuple[Path, Run]:
-    """The run that the command line names, or the newest."""
+    """Load the run named on the command line, or else the newest run."""
     from clusterspec.reports import store
 
     place: Path = given.run or _out(given)
@@ -126,7 +126,7 @@ def _saved(given: argparse.Namespace) -> tuple[Path, Run]:
         place = _out(given) / "runs" / place
     if given.run is None and not store.saved(place):
         raise Failure(
-            f"no run is saved in {place}\n  to do: name the folder of runs by --run-dir, or begin a run"
+            f"no run is saved in {place}\n  to do: pass the folder of runs with --run-dir, or start a run"
         )
     with _asking():
         folder = store.find(place)
@@ -145,7 +145,7 @@ def _asking() -> Generator[None]:
 
 
 def judge(given: argparse.Namespace) -> Answer:
-    """Judge a saved run again, and write its documents."""
+    """Re-evaluate a saved run and rewrite its reports."""
     from clusterspec.cli.verdict import status_of
     from clusterspec.redaction.redactor import Redactor
     from clusterspec.reports import publish, results, roots, summary
@@ -180,7 +180,7 @@ def _finished(out: Path, saved: Run) -> Answer:
     from clusterspec.reports import judge, results, store
 
     if killed := store.unrecorded(out):
-        raise Failure(f"The run {killed} was killed before it began its record.", Status.UNKNOWN)
+        raise Failure(f"The run {killed} was killed before it recorded anything.", Status.UNKNOWN)
     judged = judge.judge(saved)
     for reason in judged.why_red:
         print(f"{saved.cluster}, {saved.id}: {reason}", file=sys.stderr)
@@ -254,7 +254,7 @@ def _pin(given: argparse.Namespace) -> Answer:
 
 
 def rights(given: argparse.Namespace) -> Answer:
-    """The least roles: by the rights that were recorded in the lab, or by those of a saved run."""
+    """Generate least-privilege RBAC roles from the permissions recorded in the lab or in a saved run."""
     import yaml
 
     from clusterspec import rbac
@@ -262,7 +262,7 @@ def rights(given: argparse.Namespace) -> Answer:
     from clusterspec.inventory.write import flattened
 
     if given.save and paths.CHECKOUT is None:
-        raise Failure("--save updates deploy/rbac of a checkout, and this package is installed")
+        raise Failure("--save updates deploy/rbac, so it works only in a source checkout")
     if given.run or given.from_run or given.save:
         _, saved = _saved(given)
         if given.save:

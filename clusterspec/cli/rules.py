@@ -1,4 +1,4 @@
-"""The rules, for ``check --rules`` and ``explain REASON``."""
+"""Lists and explains rules, for ``check --rules`` and ``explain REASON``."""
 
 from __future__ import annotations
 
@@ -31,9 +31,9 @@ def listed(expectations: Expectations) -> Answer:
 
 
 def explanation(reason: str) -> Answer | None:
-    """Return all that is declared of each rule whose findings have or had a reason; None if there is none.
+    """Explain every rule that reports, or used to report, a reason. Return None if there is none.
 
-    Its case does not count, but a word in lower case is the id of something else.
+    Matching ignores case, except that an all-lowercase word is treated as another kind of id.
     """
     if reason.islower():
         return None
@@ -46,15 +46,15 @@ def explanation(reason: str) -> Answer | None:
 
 
 def if_quoted(reason: str) -> str:
-    """Return what to add to the error for an unknown word that a product may have written; "" for another."""
+    """Return a hint for an unknown reason that may come from a product's own status, or else ""."""
     if not may_be_quoted(reason):
         return ""
     rules = in_a_list([*(rule.reason for rule in QUOTING), "AlertFiring"])
-    return f"\nA finding may have a product's own word, or the name of an alert. Its rule is one of {rules}."
+    return f"\nA reason may also come from an object's status or an alert name. Its rule is one of {rules}."
 
 
 def _quoting(reason: str) -> tuple[Rule, ...]:
-    """The general rules come in only for a word that no rule has."""
+    """Return the generic rules that can pass a reason through, unless a specific rule has that reason."""
     return () if catalogue.rule_of(reason) else quoting(reason)
 
 
@@ -63,7 +63,7 @@ def _relation(reason: str, rule: Rule) -> str:
         return ""
     if reason.lower() in map(str.lower, rule.former_reasons):
         return f"Earlier releases printed {reason} for this rule:"
-    return f"{reason} is a product's own word, which this rule quotes:"
+    return f"{reason} is reported by the product itself, and is covered by this rule:"
 
 
 def _lines(rule: Rule) -> list[str]:

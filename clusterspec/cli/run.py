@@ -15,8 +15,8 @@ _AROUND_A_FEATURE = r"^(.*/)?(features|steps)/|\.(feature|py)(::.*)?$"
 _MORE = """\
 examples:
   clusterspec run --profile smoke
-  clusterspec run dns certificates/issuance         a chapter, and a feature
-  clusterspec run features/wiki.feature -- -x -v    a feature of yours, with options of pytest"""
+  clusterspec run dns certificates/issuance         a category and a feature
+  clusterspec run features/wiki.feature -- -x -v    your own feature, with pytest options"""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -32,12 +32,12 @@ def add(commands: parsing.Commands) -> None:
     add_selection(parser, "conformance")
     add_suite(parser)
     parser.add_argument(
-        "--repository", type=parsing.path, metavar="FOLDER", help="the checkout for decisions"
+        "--repository", type=parsing.path, metavar="FOLDER", help="the checkout for the repository checks"
     )
     parser.add_argument(
         "--preflight",
         action="store_true",
-        help="run no scenario; try all that a run needs, and say what is missing",
+        help="only test the prerequisites of a run and report the missing ones",
     )
 
 
@@ -47,24 +47,24 @@ def add_suite(parser: parsing.Parser) -> None:
         "--suite",
         type=parsing.path,
         metavar="FOLDER",
-        help="your own scenarios (those beside the inventory, or in the working folder)",
+        help="the folder of your own scenarios (default: the inventory's folder or the working directory)",
     )
 
 
 def add_selection(parser: parsing.Parser, profile: str) -> None:
-    """Declare the options that ``selection`` reads. profile: the default."""
+    """Add the options that select scenarios. ``profile`` is the default profile."""
     parser.passes = True
     parser.set_defaults(usual_profile=profile)
     what = parser.add_argument(
         "scenarios",
         nargs="*",
         metavar="SCENARIOS",
-        help="ids, chapters, features or paths (all of the profile)",
+        help="ids, categories, features or paths (default: all scenarios of the profile)",
     )
     parsing.offer_scenarios(what)
-    parser.add_argument("--profile", choices=PROFILES, help=f"the kind of scenarios ({profile})")
-    parser.add_argument("-m", dest="marks", metavar="TAGS", help='as in pytest: "smoke and not browser"')
-    parser.add_argument("-k", dest="keywords", metavar="WORDS", help="as in pytest: by words of their names")
+    parser.add_argument("--profile", choices=PROFILES, help=f"the set of scenarios to run (default: {profile})")
+    parser.add_argument("-m", dest="marks", metavar="TAGS", help='select by tags, as in pytest: "smoke and not browser"')
+    parser.add_argument("-k", dest="keywords", metavar="WORDS", help="select by words in scenario names, as in pytest")
     parser.add_argument(
         "-n", dest="workers", metavar="NUMBER", help="processes that run scenarios in parallel"
     )
@@ -72,15 +72,15 @@ def add_selection(parser: parsing.Parser, profile: str) -> None:
         "--fault", action="append", default=[], metavar="NAME", help="inject this fault for the whole run"
     )
     parser.add_argument(
-        "--without-refresh", action="store_true", help="leave out what waits for a refresh of the DNS zone"
+        "--without-refresh", action="store_true", help="skip scenarios that wait for a DNS zone refresh"
     )
-    parser.add_argument("--no-report", action="store_true", help="save nothing")
+    parser.add_argument("--no-report", action="store_true", help="do not save the run or its report")
     check.add_levels(parser)
     check.add_forms(parser)
 
 
 def selection(given: argparse.Namespace) -> list[str]:
-    """The options of ``add_selection``, as those of pytest."""
+    """Translate the options of ``add_selection`` into pytest options."""
     profile = given.profile or ("all" if given.marks else given.usual_profile)
     marks = [each for each in (profile, given.marks) if each and each != "all"]
     valued = {
@@ -100,7 +100,7 @@ def selection(given: argparse.Namespace) -> list[str]:
 
 
 def levels(given: argparse.Namespace) -> list[str]:
-    """The options that say which findings count, as those of pytest."""
+    """Translate ``--strict``, ``--disable`` and ``--verbose`` into pytest options."""
     disabled = frozenset[str]()
     if getattr(given, "disable", None):
         from clusterspec.cli.owner import known_reasons
@@ -114,7 +114,7 @@ def levels(given: argparse.Namespace) -> list[str]:
 
 
 def _chosen(words: list[str]) -> list[str]:
-    """Paths for pytest, or the names of scenarios. A folder `dns` of the user's does not hide the chapter."""
+    """Translate paths or scenario names for pytest. A local folder `dns` does not shadow that category."""
     places = [Path(word.partition("::")[0]) for word in words]
     folders = {suites.FEATURES, suites.STEPS}
     files = [
@@ -132,7 +132,7 @@ def locate(given: argparse.Namespace) -> None:
     if given.inventory is None:
         raise Failure(
             f"there is no {suites.INVENTORY} in this folder\n"
-            "  to do: name one by --inventory, or write one by `clusterspec init`; "
+            "  to do: pass one with --inventory, or create one with `clusterspec init`; "
             "`clusterspec check` and `clusterspec lab run` need none"
         )
     if given.suite is None and suites.beside(given.inventory) is None and suites.is_own(Path()):

@@ -1,4 +1,4 @@
-"""Answers about several runs, for ``clusterspec report`` and ``python -m reports``."""
+"""Queries over saved runs, for ``clusterspec report`` and ``python -m reports``."""
 
 from __future__ import annotations
 
@@ -18,18 +18,18 @@ from clusterspec.reports.model import RED, Incident
 from clusterspec.reports.past import Past
 
 _NEAR = 8
-"""Names in a message."""
+"""The maximum number of names that an error message suggests."""
 
 
 class NoAnswer(Exception):
-    """The question has no answer; the message says what to ask instead."""
+    """A query matches no run or scenario. The message suggests an alternative."""
 
 
 @dataclass(frozen=True, slots=True)
 class Command:
-    """One command: its help, its arguments with their help, and the function that answers.
+    """A subcommand: its help, its argparse arguments, and its handler.
 
-    The name of an argument is as in argparse; one with a default may be omitted.
+    Arguments are named as in argparse. An argument with a default may be omitted.
     """
 
     help: str
@@ -38,9 +38,10 @@ class Command:
 
 
 def answer(arguments: Sequence[str], out: Path, incidents: Callable[[], Sequence[Incident]]) -> str:
-    """The answer to a command line that begins with the name of a command.
+    """Run a command line that starts with a subcommand name, and return its output.
 
-    Raises ``NoAnswer``, ``store.UnreadableRun`` or OSError, each with one sentence, or SystemExit as argparse does.
+    Raises ``NoAnswer``, ``store.UnreadableRun`` or OSError with a one-sentence message, or SystemExit as argparse
+    does.
     """
     parser = argparse.ArgumentParser(prog="python -m reports")
     parser.set_defaults(incidents=incidents)
@@ -62,7 +63,7 @@ def _import(chosen: argparse.Namespace) -> str:
 
 
 def imported(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[str]]:
-    """Take runs into the history; return a sentence, the ids of the new runs, and those of the known ones."""
+    """Import runs into the history. Return a summary, the new run ids, and the ids already present."""
     new, known = archive.take_in(out, places)
     archive.thin_out(out)
     were = "was" if len(known) == 1 else "were"
@@ -76,7 +77,7 @@ def _compare(chosen: argparse.Namespace) -> str:
 
 
 def changed_objects(out: Path, then: Past, now: Past) -> list[str] | None:
-    """The objects that differ, with their fields and commits; None unless both runs have a fingerprint."""
+    """List the changed objects with their fields and commits, or None unless both runs have a fingerprint."""
     before, after = (fingerprints.of_run(store.run_folder(out, run.id)) for run in (then, now))
     if before is None or after is None or before.cluster != after.cluster:
         return None
@@ -89,7 +90,10 @@ def changed_objects(out: Path, then: Past, now: Past) -> list[str] | None:
 
 
 def two_runs(out: Path, cluster: str | None, earlier: str | None, later: str | None) -> tuple[Past, Past]:
-    """Two runs by id or date; by default the last green or else the previous one, and the newest. Raises NoAnswer."""
+    """Select two runs by id or date. Raises NoAnswer.
+
+    The later run defaults to the newest. The earlier defaults to the last green run, or else the previous run.
+    """
     runs = _newest_target(out, cluster)
     now = _named(later, runs) if later else runs[0]
     before = [run for run in runs if run.id < now.id and run.finished and run.comparable(now.selection)]
@@ -110,7 +114,7 @@ def _nothing_to_compare(now: Past, earlier: Sequence[Past]) -> str:
 
 
 def differences(then: Past, now: Past, objects: Sequence[str] | None = None) -> dict[str, object]:
-    """What changed between two runs, as JSON values. objects: as `changed_objects` returns them."""
+    """Return the differences between two runs as JSON values. ``objects`` comes from `changed_objects`."""
     broke = changes.turned(then.verdicts, now.verdicts, green=False)
     return {
         "then": then.id,
@@ -153,7 +157,7 @@ def _why(chosen: argparse.Namespace) -> str:
 
 
 def story(out: Path, cluster: str | None, words: str) -> tuple[str, list[Past], Mapping[str, Any]]:
-    """The id of a scenario, the runs of its cluster, and the results of its last red run. Raises ``NoAnswer``."""
+    """Return a scenario's id, its cluster's runs, and its last red run's results. Raises ``NoAnswer``."""
     runs = _newest_target(out, cluster)
     titles = {name: title for each in reversed(runs) for name, title in each.names.items()}
     scenario = _meant(words, titles)
@@ -167,7 +171,7 @@ def _known(chosen: argparse.Namespace) -> dict[str, Incident]:
 
 
 def _newest_target(out: Path, cluster: str | None) -> list[Past]:
-    """The runs of the target that ran last, or of the named cluster, newest first; without those with faults."""
+    """Return the runs of the named or most recently tested cluster, newest first, except fault injections."""
 
     def question(index: history.History) -> list[Past]:
         for each in index.latest():
@@ -182,7 +186,7 @@ def _newest_target(out: Path, cluster: str | None) -> list[Past]:
 
 
 def _named(name: str, runs: Sequence[Past]) -> Past:
-    """The newest run whose id begins so; a date may be written with hyphens."""
+    """Return the newest run whose id starts with ``name``. A date may contain hyphens."""
     wanted = Path(name).name.replace("-", "", 2) if name[4:5] == "-" else Path(name).name
     if found := next((each for each in runs if each.id.startswith(wanted)), None):
         return found
@@ -192,7 +196,7 @@ def _named(name: str, runs: Sequence[Past]) -> Past:
 
 
 def _meant(words: str, titles: Mapping[str, str]) -> str:
-    """The id of the scenario with this id, or the only one with these words in its id or name."""
+    """Resolve an exact scenario id, or words that match the id or title of exactly one scenario."""
     if words in titles:
         return words
     found = [name for name, title in titles.items() if words.lower() in f"{name} {title}".lower()]
@@ -205,21 +209,21 @@ def _meant(words: str, titles: Mapping[str, str]) -> str:
 
 
 _CLUSTER: Mapping[str, Mapping[str, object]] = {
-    "--cluster": {"metavar": "NAME", "help": "name of the cluster (the one that was tested last)"}
+    "--cluster": {"metavar": "NAME", "help": "name of the cluster (default: the one tested last)"}
 }
 COMMANDS: Mapping[str, Command] = {
     "compare": Command(
-        "What changed between two runs.",
+        "Show what changed between two runs.",
         {
-            "then": {"nargs": "?", "metavar": "A", "help": "id or date of a run (the last green one)"},
-            "now": {"nargs": "?", "metavar": "B", "help": "id or date of a later run (the newest)"},
+            "then": {"nargs": "?", "metavar": "A", "help": "id or date of a run (default: the last green one)"},
+            "now": {"nargs": "?", "metavar": "B", "help": "id or date of a later run (default: the newest)"},
             **_CLUSTER,
         },
         _compare,
     ),
     "fleet": Command("Write a page with one row for each cluster whose runs are in the folder.", {}, _fleet),
     "import": Command(
-        "Take runs that were recorded elsewhere into the history.",
+        "Import runs that were recorded elsewhere into the history.",
         {
             "places": {
                 "nargs": "+",
@@ -231,17 +235,17 @@ COMMANDS: Mapping[str, Command] = {
         _import,
     ),
     "rights": Command(
-        "The least RBAC for a profile, as a manifest, from what its scenarios needed in a run.",
+        "Print a least-privilege RBAC manifest for a profile, based on a saved run.",
         {
-            "run": {"nargs": "?", "type": Path, "metavar": "RUN", "help": "a run's folder (the newest run)"},
+            "run": {"nargs": "?", "type": Path, "metavar": "RUN", "help": "a run's folder (default: the newest run)"},
             "--profile": {"choices": rights.PROFILES, "default": rights.PROFILES[0]},
             "--save": {"action": "store_true", "help": "update deploy/rbac from the run"},
         },
         _rights,
     ),
     "why": Command(
-        "Why a scenario is red: its history, its causes, and the command that reproduces it.",
-        {"scenario": {"metavar": "SCENARIO", "help": "its id, or words of its name"}, **_CLUSTER},
+        "Show why a scenario is red: its history, its causes, and the command that reproduces it.",
+        {"scenario": {"metavar": "SCENARIO", "help": "the scenario's id, or words from its name"}, **_CLUSTER},
         _why,
     ),
 }

@@ -1,4 +1,4 @@
-"""Runs the specification by pytest in this process, from any folder, and turns its judgement into a ``Status``."""
+"""Runs pytest in this process, from any directory, and converts its result into a ``Status``."""
 
 from __future__ import annotations
 
@@ -20,9 +20,10 @@ _PASSED = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "s
 
 @dataclass(frozen=True, slots=True)
 class Ended:
-    """A run that has ended.
+    """The result of a pytest session.
 
-    folder: where it is saved, if it is. results: its ``results.json``, if it began. pinned: what ``--pin`` wrote.
+    ``folder`` is where the run was saved, if it was. ``results`` is its ``results.json``, if the run started.
+    ``pinned`` describes what ``--pin`` wrote.
     """
 
     status: Status
@@ -34,19 +35,19 @@ class Ended:
 
     @property
     def answer(self) -> Answer:
-        """For a command that has nothing to add to pytest's output."""
+        """The command result, for commands that add nothing to pytest's output."""
         page = {"report": str(self.folder / "index.html")} if self.folder else {}
         return Answer(data={**self.results, **page}, status=self.status)
 
     @property
     def short_answer(self) -> Answer:
-        """With only the causes and next steps."""
+        """The command result for ``--short``, with only the root causes and next steps."""
         page = {"report": str(self.folder / "index.html")} if self.folder else {}
         return Answer(data={**self.results.get("brief", {}), **page}, status=self.status, compact=True)
 
 
 def options_of(given: argparse.Namespace) -> list[str]:
-    """The shared options of a command line, as those of pytest."""
+    """Translate the shared command-line options into pytest options."""
     values = {name: getattr(given, name, None) for name in _PASSED}
     return [f"--{name.replace('_', '-')}={value}" for name, value in values.items() if value is not None]
 
@@ -69,7 +70,7 @@ def run(arguments: Sequence[str], *, cache: Path | None = None, plugins: Sequenc
 
 
 def _status(code: int, results: dict[str, Any]) -> Status:
-    """The status of a run that was neither refused nor interrupted, by pytest's exit code and its judgement."""
+    """Derive the status of a run that was not refused or interrupted from pytest's exit code and results."""
     if code == pytest.ExitCode.OK:
         return Status.OK
     if code in {pytest.ExitCode.USAGE_ERROR, pytest.ExitCode.NO_TESTS_COLLECTED}:
@@ -81,7 +82,7 @@ def _status(code: int, results: dict[str, Any]) -> Status:
 
 
 class _Watcher:
-    """A plugin that keeps what the run has found: with ``--no-report`` its folder is gone when pytest returns."""
+    """A plugin that captures the results, because ``--no-report`` deletes them before pytest returns."""
 
     def __init__(self) -> None:
         self.folder: Path | None = None

@@ -1,4 +1,4 @@
-"""``clusterspec snapshot``: the objects of a cluster in one file, without secrets."""
+"""``clusterspec snapshot``: save a cluster's objects to one file, without secrets."""
 
 from __future__ import annotations
 
@@ -10,8 +10,9 @@ from clusterspec.cli import check, parsing
 from clusterspec.cli.output import Answer, Failure
 
 _MORE = """\
-`clusterspec check --snapshot FILE` judges the file, on any machine. It has names, labels, states, warnings and the last
-lines of failing containers. Of Secrets it has the names of the keys, and of other free values only hosts and ports."""
+`clusterspec check --snapshot FILE` checks the file on any machine. The file contains names, labels, statuses, warning
+Events and the last log lines of failing containers. Secrets are reduced to their key names, and other free-form
+values to hosts and ports."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -19,7 +20,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.command(
         commands,
         "snapshot",
-        "save the objects of the cluster of your kubeconfig, without secrets",
+        "save the cluster's objects to a file, without secrets",
         _snapshot,
         *("--kubeconfig", "--context"),
         more=_MORE,
@@ -30,7 +31,7 @@ def add(commands: parsing.Commands) -> None:
         type=parsing.path,
         default=Path("snapshot.json"),
         metavar="FILE",
-        help="compressed if it ends in .gz (snapshot.json)",
+        help="the output file, compressed if it ends in .gz (default: snapshot.json)",
     )
     check.add_scope(parser, secrets="keys")
 
@@ -45,7 +46,7 @@ def _snapshot(given: argparse.Namespace) -> Answer:
 
     file: Path = given.file
     if str(file) == "-":
-        raise Failure("a snapshot is not printed: name a file")
+        raise Failure("a snapshot cannot be written to standard output: name a file")
     if file.is_dir() or not file.parent.is_dir():
         raise Failure(
             f"{file} cannot be written: {'it is a folder' if file.is_dir() else 'its folder does not exist'}"

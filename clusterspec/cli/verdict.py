@@ -1,4 +1,4 @@
-"""The exit status for a judged run."""
+"""Maps a run's results to an exit status."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from clusterspec.cli.output import Status
 
 
 def status_of(results: Mapping[str, Any]) -> Status:
-    """The status for a ``results.json``: a red run is *unknown* if no observation contradicts a scenario."""
+    """Return the status for a ``results.json``. An incomplete run without a failed scenario is unknown."""
     if not results["red"]:
         return Status.OK
     counts = results["counts"]

@@ -1,4 +1,4 @@
-"""``clusterspec verify``: the verdict on one commit, or on what one command has changed."""
+"""``clusterspec verify``: check whether a commit or a command broke anything."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from clusterspec.cli import check, parsing, run
 from clusterspec.cli.output import Answer, Failure
 
 _MORE = """\
-It waits until Flux or Argo CD has applied the revision and the rollouts have ended, and then checks the cluster.
-It is red only for what is new since the last saved run, and unknown if the cluster has not settled.
+Waits until Flux or Argo CD has applied the revision and the rollouts have finished, then checks the cluster.
+The result is red only for problems that are new since the last saved run, and unknown if the cluster has not settled.
 
 examples:
   git push && clusterspec verify --revision HEAD
@@ -22,18 +22,18 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.command(
         commands,
         "verify",
-        "say whether a commit or a command has broken anything; needs no inventory",
+        "check whether a commit or a command has broken anything; needs no inventory",
         _verify,
         *("--inventory", "--kubeconfig", "--context", "--run-dir"),
         more=_MORE,
     )
     parser.passes = True
-    parser.passed_for = "the command to verify follows after --"
+    parser.passed_for = "put the command to verify after --"
     parser.usage = "%(prog)s [options] [-- COMMAND ...]"
     parser.add_argument(
         "--revision",
         metavar="COMMIT",
-        help="wait for this one: its id, or in a checkout any name (what the checkout has pushed)",
+        help="the commit to wait for: a SHA, or any ref in a checkout (default: the checkout's pushed commit)",
     )
     parsing.add_checkout(parser)
     parser.add_argument(
@@ -41,18 +41,18 @@ def add(commands: parsing.Commands) -> None:
         type=parsing.seconds,
         default="10m",
         metavar="TIME",
-        help="for the cluster to settle (10m)",
+        help="how long to wait for the cluster to settle (default: 10m)",
     )
-    check.add_network(parser, "the read-only scenarios that the change touches")
+    check.add_network(parser, "the read-only scenarios that the change affects")
     parser.add_argument(
         "--profile",
         choices=("none", "smoke", "readonly", "conformance"),
-        help="with an inventory: the kind of scenarios, of which those run that the change touches (conformance)",
+        help="with an inventory: run the scenarios of this profile that the change affects (default: conformance)",
     )
     parser.add_argument(
         "--all-scenarios",
         action="store_true",
-        help="of those that the change touches, run the slow ones too, and go on after a new problem",
+        help="also run slow scenarios that the change affects, and continue after a new problem",
     )
     run.add_suite(parser)
     parser.add_argument(
@@ -60,7 +60,7 @@ def add(commands: parsing.Commands) -> None:
         nargs="?",
         const="",
         metavar="URL",
-        help="set the status of the commit in this repository on Gitea, Forgejo or GitHub (that of the workflow); "
+        help="set the commit status in this repository on Gitea, Forgejo or GitHub (default: the workflow's); "
         "the token is $CLUSTERSPEC_FORGE_TOKEN",
     )
     parser.add_argument("--notify", action="store_true", help="use the inventory's notifications and issues")
@@ -76,13 +76,13 @@ def _verify(given: argparse.Namespace) -> Answer:
     if given.passed and not shutil.which(given.passed[0]):
         raise Failure(f"there is no program {given.passed[0]}")
     if given.commit_status is not None and not given.revision:
-        raise Failure("--commit-status needs the commit: name it by --revision")
+        raise Failure("--commit-status needs the commit: pass it with --revision")
     if given.ca_file and not given.network:
-        raise Failure("--ca-file is for the websites that --network asks")
+        raise Failure("--ca-file requires --network")
     needing = [name for name in ("notify", "suite") if getattr(given, name)]
     needing += ["profile"] if given.profile not in {None, "none"} else []
     if needing and given.inventory is None:
-        raise Failure(f"--{needing[0]} needs an inventory: name one by --inventory")
+        raise Failure(f"--{needing[0]} needs an inventory: pass one with --inventory")
     if given.all_scenarios and given.inventory is None and given.network != check.ALL:
         raise Failure("--all-scenarios needs --network, or an inventory")
     from clusterspec.cli import verifying

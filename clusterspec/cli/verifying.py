@@ -1,4 +1,4 @@
-"""The course of ``clusterspec verify``: the run before, the wait, the check, the scenarios, and who is told."""
+"""The ``clusterspec verify`` workflow: choose a baseline, wait, check, run scenarios and notify."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ _STATES: dict[str, State] = {"green": "success", "red": "failure", "unknown": "e
 
 @dataclass(frozen=True, slots=True)
 class _Order:
-    """What the command line asks for, checked."""
+    """The validated command-line options."""
 
     given: argparse.Namespace
     inventory: Inventory | None
@@ -62,14 +62,14 @@ class _Order:
     @classmethod
     def of(cls, given: argparse.Namespace) -> _Order:
         if given.repository and not given.repository.is_dir():
-            raise Failure(f"--repository {given.repository} is no folder")
+            raise Failure(f"--repository {given.repository} is not a folder")
         history = History(given.repository or Path.cwd())
         if given.repository and not history.resolved("HEAD"):
-            raise Failure(f"--repository {given.repository} is no checkout of Git")
+            raise Failure(f"--repository {given.repository} is not a Git checkout")
         target = Target.named(given.revision, history) if given.revision is not None else None
         forge = None if given.commit_status is None else Forge.of(given.commit_status, os.environ)
         if forge and target and not target.is_whole:
-            raise Failure("--commit-status needs all digits of the commit, or a checkout that has it")
+            raise Failure("--commit-status needs the full commit SHA, or a checkout that has it")
         inventory = cluster.described(given, given.inventory) if given.inventory else None
         if given.notify and inventory:
             extras.require("nightly")
@@ -80,7 +80,10 @@ class _Order:
         return cls(given, inventory, history, target, forge)
 
     def set_status(self, cluster_name: str, state: State, description: str) -> Iterator[str]:
-        """Yield why the status was not set. A token that is refused at the start ends all, before anything changes."""
+        """Set the commit status, and yield a note if that fails.
+
+        A token that is rejected for the initial status aborts the command before anything changes.
+        """
         try:
             if self.forge and self.target:
                 self.forge.set(self.target.commit, cluster_name, state, description)
@@ -91,7 +94,7 @@ class _Order:
 
 
 def answer(given: argparse.Namespace) -> Answer:
-    """Verify, print, and tell."""
+    """Verify the change, set the commit status, send notifications and return the result."""
     order = _Order.of(given)
     stated, inventory = owner.of(given, given.inventory or Path(INVENTORY)), order.inventory
     ca_file = (inventory and inventory.cluster.ca_file) or stated.ca_file
@@ -100,11 +103,11 @@ def answer(given: argparse.Namespace) -> Answer:
             credentials.access(inventory) if inventory else kubeconfig.find(given.kubeconfig, given.context)
         )
         if not inventory:
-            labs.Guard(access).admit(LocalVantage("workstation"))  # before the forge hears of it
+            labs.Guard(access).admit(LocalVantage("workstation"))  # before a commit status is set
         if given.passed:
             _require_one_cluster(given, access)
         if not all(file.is_file() for file in access.files):
-            given.kubeconfig = access.path  # a pipe was read to its end, and the scenarios need it too
+            given.kubeconfig = access.path  # the scenarios cannot read a pipe again
         name = inventory.cluster.name if inventory else access.cluster_name
         notes = [*order.set_status(name, "pending", "waiting for the cluster to settle")]
         try:
@@ -136,7 +139,7 @@ def answer(given: argparse.Namespace) -> Answer:
 
 def _require_one_cluster(given: argparse.Namespace, access: kubeconfig.Kubeconfig) -> None:
     command.require_same_cluster(given.passed, access, os.environ)
-    # A file that happens to lie in the working folder must not send a command elsewhere.
+    # An inventory that happens to be in the working directory must not redirect a command to another cluster.
     if getattr(given, "inventory_is_implied", False) and not (given.kubeconfig or given.context):
         command.require_current_cluster(access, given.inventory)
 
@@ -150,7 +153,7 @@ def _lines(found: Verification, style: console.Style) -> list[str]:
 
 
 def _verified(order: _Order, check: Check) -> tuple[Verification, Path | None]:
-    """Return the verdict, and the report of the last run that it rests on."""
+    """Return the verdict and the HTML report of the last run on which it is based."""
     given = order.given
     poll = Poller(check.api, check.namespace)
     _require_gitops(order, poll)
@@ -173,7 +176,7 @@ def _verified(order: _Order, check: Check) -> tuple[Verification, Path | None]:
 
 
 def _load_clients() -> None:
-    """To import what asks the websites and runs the scenarios takes two seconds, which the wait has to spare."""
+    """Import the website and scenario modules while waiting, which saves about two seconds later."""
     for name in ("websites.checking", "discovery.login_starts", "cli.verifying_scenarios"):
         importlib.import_module(f"clusterspec.{name}")
 
@@ -181,7 +184,7 @@ def _load_clients() -> None:
 def _judged(
     order: _Order, check: Check, evidence: verdict.Evidence, folder: Path
 ) -> tuple[Verification, Path | None]:
-    """Ask, record the check, and run the scenarios. folder: for temporary files."""
+    """Run the network checks, save the run, and run the scenarios. ``folder`` is for temporary files."""
     given, look = order.given, evidence.look
     comparison = look.comparison
     asked, draft = _asked(order, check, look, folder) if given.network and look.is_final else ((), None)
@@ -227,7 +230,7 @@ def _may_differ(comparison: Comparison) -> bool:
 def _asked(
     order: _Order, check: Check, look: Look, folder: Path
 ) -> tuple[tuple[Scenario, ...], Drafted | None]:
-    """Return what ``check --network`` asks by itself, and the inventory that it would draft meanwhile."""
+    """Run the website and alert checks, and discover a temporary inventory in parallel if one is needed."""
     from clusterspec.verify import websites
 
     given, earlier = order.given, look.comparison.earlier
@@ -254,13 +257,13 @@ def _require_gitops(order: _Order, poll: Poller) -> None:
         return
     why = f"; the user may not list {text.listed(sorted(poll.forbidden))}" if poll.forbidden else ""
     raise Failure(
-        f"--revision needs a Kustomization of Flux or an Application of Argo CD, and there is none to be seen{why}\n"
+        f"--revision needs a Flux Kustomization or an Argo CD Application, but none was found{why}\n"
         "  to do: leave it out, or verify a command: clusterspec verify -- kubectl apply …"
     )
 
 
 def _around_command(order: _Order, check: Check) -> tuple[Earlier, str]:
-    """Check the cluster, and run the command; return that run, and how the command has failed."""
+    """Record a baseline, then run the command. Return the baseline and the command's error, if any."""
     identity = (order.inventory.cluster.identity if order.inventory else None) or command.query_identity(
         check.access
     )
@@ -273,7 +276,7 @@ def _around_command(order: _Order, check: Check) -> tuple[Earlier, str]:
 
 
 def _progress() -> Progress:
-    """A line for each new reason to wait, so that the log of a job shows where the time went."""
+    """Return a callback that prints each new reason to wait, so that a CI log shows where the time went."""
     printed = set[str]()
 
     def progress(expected: str, observed: object, elapsed: float, within: float) -> None:  # noqa: ARG001

@@ -1,4 +1,4 @@
-"""The scenarios of ``clusterspec verify``: those on the path of the change, for somebody who waits."""
+"""Runs the scenarios that a change affects, fastest first, for ``clusterspec verify``."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ from clusterspec.verify.comparison import Comparison
 
 _SLOW_SECONDS = 40
 _SLOW_SECONDS_IN_A_ROW = 10
-"""Those of a drafted inventory have no workers."""
+"""The lower threshold for a temporary inventory, whose scenarios run serially."""
 _PROGRESS_SECONDS = 5.0
 _BY_THE_OPTION = "--all-scenarios runs them"
 
 
 @dataclass(frozen=True, slots=True)
 class Ran:
-    """run: without the scenarios that did not begin; None if there was none to run."""
+    """The scenarios that ran. ``run`` omits those that never started, and is None if none was selected."""
 
     run: Run | None = None
     left_out: tuple[NotJudged, ...] = ()
@@ -44,9 +44,9 @@ class Ran:
 def of_inventory(
     given: argparse.Namespace, inventory: Inventory, comparison: Comparison, folder: Path
 ) -> Ran:
-    """Run them side by side. folder: for temporary files."""
+    """Run an inventory's affected scenarios in parallel. ``folder`` is for temporary files."""
     run.locate(given)
-    # Most of them only wait, so the number of processors does not count.
+    # Most scenarios only wait, so the CPU count does not matter.
     workers = "auto" if inventory.cluster.provider == "lab" else places.ON_A_CLUSTER
     options = [
         *("-m", f"{given.profile or 'conformance'} and not health"),
@@ -60,7 +60,7 @@ def of_inventory(
 def of_draft(
     given: argparse.Namespace, draft: drafted.Drafted, handover: object, comparison: Comparison, folder: Path
 ) -> Ran:
-    """Run those that ``check --network`` has."""
+    """Run the affected scenarios among those of ``check --network``."""
     options = ["-m", "readonly and not health", *draft.options(given)]
     return _ran(given, options, comparison, folder, _SLOW_SECONDS_IN_A_ROW, [handover])
 
@@ -96,7 +96,7 @@ def _ran(
     begun = follower.so_far(whole)
     rest = [scenario.id for scenario in whole.scenarios if scenario not in begun.scenarios]
     return Ran(
-        begun, (*_left_out(rest, "scenario", f"a new problem has ended the run; {_BY_THE_OPTION}"), *left_out)
+        begun, (*_left_out(rest, "scenario", f"the run stopped at a new problem; {_BY_THE_OPTION}"), *left_out)
     )
 
 
@@ -105,7 +105,7 @@ def _left_out(names: Sequence[str], noun: str, why: str) -> tuple[NotJudged, ...
 
 
 class _Follower:
-    """A plugin that prints the progress, and lets no further scenario begin after a confirmed new problem."""
+    """A pytest plugin that prints progress and starts no more scenarios after a confirmed new problem."""
 
     def __init__(self, comparison: Comparison, *, stops: bool) -> None:
         self._comparison, self._stops = comparison, stops
@@ -126,7 +126,7 @@ class _Follower:
         if scenario and scenario.verdict is Verdict.FAIL and not self.has_stopped:
             self._say(f"failed: {scenario.name}")
             if self._stops and (statement := self._confirmed(self.so_far(recorded))):
-                self._say(f"a new problem: {statement}; the scenarios that have begun end first")
+                self._say(f"a new problem: {statement}; waiting for running scenarios to finish")
                 self._stop()
         elif len(self._finished) == 1 or time.monotonic() - self._printed >= _PROGRESS_SECONDS:
             total = sum(bool(each.node) for each in recorded.scenarios)
@@ -149,7 +149,7 @@ class _Follower:
         return next((entry.cause.statement for entry in found.problems if not entry.cause.suspect), "")
 
     def _stop(self) -> None:
-        """Those that run are not interrupted, since they have objects and accounts to remove."""
+        """Stop scheduling scenarios. Running scenarios finish, so that they remove their objects and accounts."""
         if self._session:
             dealer: Any = self._session.config.pluginmanager.getplugin("dsession")
             (dealer or self._session).shouldstop = "a new problem has ended the verification"

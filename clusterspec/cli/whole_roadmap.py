@@ -1,4 +1,4 @@
-"""``clusterspec report fleet --roadmap``: finds the saved runs, and says of which lab or cluster each is."""
+"""``clusterspec report fleet --roadmap``: combine saved runs of all clusters and lab variants."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ _PROOFS = "proof"
 
 
 def answer(out: Path, more: Sequence[Path]) -> Answer:
-    """Write the page into ``out``, by the runs in and below it and the other folders. Raises ``UnreadableRun``."""
+    """Write the roadmap page into ``out`` from the runs under all folders. Raises ``UnreadableRun``."""
     whole = whole_roadmap.merged(_sources(out, more))
     if whole is None:
         raise Failure(
             f"no run in {text.listed([str(each) for each in (out, *more)])} has a roadmap\n"
-            "  to do: set cluster.roadmap in the inventory and begin a run, or name the folder of runs by --run-dir"
+            "  to do: set cluster.roadmap in the inventory and start a run, or pass the folder of runs with --run-dir"
         )
     page = out / whole_roadmap.PAGE
     ignoring.make(out)
@@ -39,7 +39,7 @@ def answer(out: Path, more: Sequence[Path]) -> Answer:
 
 
 def _sources(out: Path, more: Sequence[Path]) -> Iterator[Source]:
-    """The runs, newest first. One with injected faults says nothing about its cluster, and a check has no roadmap."""
+    """Yield the runs, newest first. Skip fault-injection runs, and checks, which have no roadmap."""
     folders = _recorded(out)
     for place in more:
         if not (found := _recorded(place)):
