@@ -41,45 +41,45 @@ def main(arguments: Sequence[str] | None = None) -> int:
         import argcomplete
 
         argcomplete.autocomplete(parser(), always_complete_options=False)
-    typed = sys.argv[1:] if arguments is None else list(arguments)
+    argv = sys.argv[1:] if arguments is None else list(arguments)
     # Register only the requested subcommand: registering all takes longer than many commands run.
-    named = [name for name in COMMANDS if typed[:1] == [name.replace("_", "-")]]
+    requested_modules = [name for name in COMMANDS if argv[:1] == [name.replace("_", "-")]]
     try:
-        given = _parser_of(named or COMMANDS).read(typed)
-    except SystemExit as ended:
-        return int(ended.code or 0)
-    given.typed = typed
-    return output.answered(given.handler, given)
+        args = _build_parser(requested_modules or COMMANDS).read(argv)
+    except SystemExit as system_exit:
+        return int(system_exit.code or 0)
+    args.typed = argv
+    return output.answered(args.handler, args)
 
 
 def parser() -> parsing.Parser:
     """Build the parser with all subcommands."""
-    return _parser_of(COMMANDS)
+    return _build_parser(COMMANDS)
 
 
-def _parser_of(modules: Sequence[str]) -> parsing.Parser:
-    made = parsing.Parser(
+def _build_parser(modules: Sequence[str]) -> parsing.Parser:
+    root_parser = parsing.Parser(
         prog="clusterspec",
         description="Reports what is broken in a Kubernetes cluster, why, and what to do next.\n"
         "Begin with `clusterspec check`: it needs only your kubeconfig, and changes nothing.\n"
         "Without a cluster, try `clusterspec check --snapshot example`.",
         epilog=output.table(),
     )
-    made.add_argument("--version", action=_Version, nargs=0, help="print the version")
-    made.add_argument(
+    root_parser.add_argument("--version", action=_VersionAction, nargs=0, help="print the version")
+    root_parser.add_argument(
         "--completion",
-        action=_Completion,
+        action=_CompletionAction,
         choices=_SHELLS,
         help='print the shell completion script: eval "$(clusterspec --completion bash)"',
     )
-    commands = parsing.commands(made)
+    commands = parsing.commands(root_parser)
     for name in modules:
         importlib.import_module(f"{__name__}.{name}").add(commands)
-    parsing.list_in_groups(made, commands, GROUPS)
-    return made
+    parsing.list_in_groups(root_parser, commands, GROUPS)
+    return root_parser
 
 
-class _Version(argparse.Action):
+class _VersionAction(argparse.Action):
     """Look up the version lazily; argparse's built-in action needs it when the parser is built."""
 
     def __call__(self, parser: argparse.ArgumentParser, *_: object, **__: object) -> None:
@@ -87,7 +87,7 @@ class _Version(argparse.Action):
         parser.exit()
 
 
-class _Completion(argparse.Action):
+class _CompletionAction(argparse.Action):
     def __call__(  # pyright: ignore[reportIncompatibleMethodOverride]
         self, parser: argparse.ArgumentParser, _namespace: argparse.Namespace, shell: object, *_: object
     ) -> None:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from clusterspec.health.settings.expectations import Expectations
     from clusterspec.health.snapshot import Snapshot
 
-_MORE = """\
+_HELP_DETAILS = """\
 Reads VolSync, Kopiur, Velero, K8up, CloudNativePG, Longhorn, VolumeSnapshots and CronJobs, and changes nothing.
 The result is red if a backup fails, is overdue or was removed, or if data is lost. Data that never had a backup is
 listed, but is red only if it is in [[cluster.promised_backups]]. A backup counts only if one of its runs included
@@ -31,9 +31,9 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "backups",
         "list each PVC and database with its backups; needs no inventory",
-        _backups,
+        _run_backups,
         *("--kubeconfig", "--context", "--run-dir"),
-        more=_MORE,
+        more=_HELP_DETAILS,
     )
     check.add_scope(parser, secrets="names")
     parser.add_argument(
@@ -59,7 +59,7 @@ def add(commands: parsing.Commands) -> None:
     parser.set_defaults(optional_node=[], operators=[])
 
 
-def _backups(given: argparse.Namespace) -> Answer:
+def _run_backups(args: argparse.Namespace) -> Answer:
     from datetime import UTC, datetime
 
     from clusterspec import health
@@ -71,61 +71,71 @@ def _backups(given: argparse.Namespace) -> Answer:
     from clusterspec.text import counted
 
     live_only = ("kubeconfig", "context", "run_dir", "secrets", "no_logs", "forget")
-    if given.snapshot and (options := [name for name in live_only if getattr(given, name)]):
+    if args.snapshot and (options := [name for name in live_only if getattr(args, name)]):
         raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
-    stated = owner.of(given)
+    settings = owner.of(args)
     with check_result.without_garbage_collection():
-        name, snapshot, notes = (_of_file if given.snapshot else _of_cluster)(given, stated.expectations)
+        name, snapshot, notes = (_load_snapshot if args.snapshot else _take_snapshot)(
+            args, settings.expectations
+        )
         try:
-            found = health.judge(snapshot, "backups", stated.accepted, datetime.now(UTC).date())
+            findings = health.judge(snapshot, "backups", settings.accepted, datetime.now(UTC).date())
             rows = table.rows(snapshot)
         except health.MALFORMED_OBJECT_ERRORS as error:
-            if not given.snapshot:
+            if not args.snapshot:
                 raise
             raise Failure(
-                f"{given.snapshot} cannot be read: it contains a malformed Kubernetes object"
+                f"{args.snapshot} cannot be read: it contains a malformed Kubernetes object"
             ) from error
-    notes, unseen = [*notes, *unmatched.notes(snapshot)], _unseen(snapshot, rows)
-    status = Status.RED if found.open else Status.UNKNOWN if unseen else Status.OK
+    notes, gaps = [*notes, *unmatched.notes(snapshot)], _describe_gaps(snapshot, rows)
+    status = Status.RED if findings.open else Status.UNKNOWN if gaps else Status.OK
     style, summary = (
         console.Style.of(sys.stdout),
-        f"{table.summary(rows)}; {counted(len(found.open), 'problem')}",
+        f"{table.summary(rows)}; {counted(len(findings.open), 'problem')}",
     )
     blocks = (
         style.headline(name, summary, status.colour),
         backups_table.lines(rows, snapshot.taken, style),
-        console.of_findings(found.open, found.warnings, style, snapshot.taken),
-        [*style.accepted(cause_of(*pair) for pair in found.accepted), *style.notes((*notes, *unseen))],
+        console.of_findings(findings.open, findings.warnings, style, snapshot.taken),
+        [*style.accepted(cause_of(*pair) for pair in findings.accepted), *style.notes((*notes, *gaps))],
     )
     document = {
         "cluster": name,
         "taken": snapshot.taken.isoformat(),
         "namespace": snapshot.namespace or None,
         "data": [asdict(row) for row in rows],
-        "problems": [finding.as_json() for finding in found.open],
-        "warnings": [finding.as_json() for finding in found.warnings],
-        "accepted": [f"{finding.object}: {finding.reason} ({why})" for finding, why in found.accepted],
-        "remarks": [*notes, *unseen],
+        "problems": [finding.as_json() for finding in findings.open],
+        "warnings": [finding.as_json() for finding in findings.warnings],
+        "accepted": [
+            f"{finding.object}: {finding.reason} ({reason})" for finding, reason in findings.accepted
+        ],
+        "remarks": [*notes, *gaps],
     }
     return Answer("\n".join(console.joined(blocks)), document, status)
 
 
-def _of_file(given: argparse.Namespace, expectations: Expectations) -> tuple[str, Snapshot, Sequence[str]]:
+def _load_snapshot(
+    args: argparse.Namespace, expectations: Expectations
+) -> tuple[str, Snapshot, Sequence[str]]:
     from clusterspec import health
 
-    file: Path = given.snapshot
+    file: Path = args.snapshot
     try:
         snapshot = health.load(parsing.recording(file)).expecting(expectations)
     except health.Unreadable as error:
         raise Failure(f"{file} cannot be read: {error}") from None
-    if given.namespace and all(ref.namespace != given.namespace for ref in snapshot.objects):
-        raise Failure(f"{file} has no object in the namespace {given.namespace}")
-    snapshot.namespace = given.namespace or snapshot.namespace
-    notes = ["backups whose objects are missing from the file are not shown"] if snapshot.clock_inferred else []
+    if args.namespace and all(ref.namespace != args.namespace for ref in snapshot.objects):
+        raise Failure(f"{file} has no object in the namespace {args.namespace}")
+    snapshot.namespace = args.namespace or snapshot.namespace
+    notes = (
+        ["backups whose objects are missing from the file are not shown"] if snapshot.clock_inferred else []
+    )
     return "standard input" if str(file) == "-" else file.name, snapshot, notes
 
 
-def _of_cluster(given: argparse.Namespace, expectations: Expectations) -> tuple[str, Snapshot, Sequence[str]]:
+def _take_snapshot(
+    args: argparse.Namespace, expectations: Expectations
+) -> tuple[str, Snapshot, Sequence[str]]:
     from clusterspec import health, paths
     from clusterspec.discovery.scope import as_far_as_visible
     from clusterspec.health.backups import memory
@@ -133,24 +143,24 @@ def _of_cluster(given: argparse.Namespace, expectations: Expectations) -> tuple[
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
 
-    access = kubeconfig.find(given.kubeconfig, given.context)
+    access = kubeconfig.find(args.kubeconfig, args.context)
     api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
     # Velero and Longhorn declare the backups of every namespace in their own, so all that is visible is read.
-    take = partial(health.take, api, secrets=given.secrets or "names", logs=not given.no_logs)
-    taken, notes = as_far_as_visible(take, api, access.path, "", otherwise=given.namespace or "")
-    if given.namespace and taken.lacks(health.Ref("Namespace", "", given.namespace)):
-        raise Failure(f"there is no namespace {given.namespace}")
-    taken.namespace = given.namespace or taken.namespace
-    out = given.run_dir or paths.runs(Path.cwd())
-    return access.cluster_name, memory.recall(taken.expecting(expectations), out, given.forget), notes
+    take_snapshot = partial(health.take, api, secrets=args.secrets or "names", logs=not args.no_logs)
+    snapshot, notes = as_far_as_visible(take_snapshot, api, access.path, "", otherwise=args.namespace or "")
+    if args.namespace and snapshot.lacks(health.Ref("Namespace", "", args.namespace)):
+        raise Failure(f"there is no namespace {args.namespace}")
+    snapshot.namespace = args.namespace or snapshot.namespace
+    runs_dir = args.run_dir or paths.runs(Path.cwd())
+    return access.cluster_name, memory.recall(snapshot.expecting(expectations), runs_dir, args.forget), notes
 
 
-def _unseen(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
+def _describe_gaps(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
     """Return the reasons why the table may be incomplete."""
     from clusterspec.text import counted
 
-    if why := snapshot.unread.get("PersistentVolumeClaim"):
-        return [f"PVCs could not be listed: {why}"]
+    if reason := snapshot.unread.get("PersistentVolumeClaim"):
+        return [f"PVCs could not be listed: {reason}"]
     if snapshot.incomplete:
         return [f"the snapshot is incomplete: {snapshot.incomplete}"]
     if not rows and snapshot.clock_inferred:

@@ -37,27 +37,27 @@ def lines(rows: Sequence[Row], now: datetime, style: Style) -> list[str]:
     """Format the table. Notes that do not fit in a column are printed below their row."""
     table: list[columns.Row] = []
     for row in rows:
-        *upper, last = _cells(row, now)
-        remarks = dict.fromkeys(remark for copy in row.backups for remark in _remarks(copy))
-        table += (*map(columns.Row, upper), columns.Row(last, (*row.findings, *row.notes, *remarks)))
+        *leading_lines, last = _format_cells(row, now)
+        remarks = dict.fromkeys(remark for backup in row.backups for remark in _describe_limits(backup))
+        table += (*map(columns.Row, leading_lines), columns.Row(last, (*row.findings, *row.notes, *remarks)))
     return columns.lines(_COLUMNS, table, style)
 
 
-def _remarks(copy: Copy) -> Iterator[str]:
-    if copy.part:
-        yield f"{copy.object} covers only {copy.part}"
+def _describe_limits(backup: Copy) -> Iterator[str]:
+    if backup.part:
+        yield f"{backup.object} covers only {backup.part}"
     limits = [
-        *([] if copy.where else ["the objects do not show where the backup is stored"]),
-        *([] if copy.tried else ["support is untested against the real product"]),
+        *([] if backup.where else ["the objects do not show where the backup is stored"]),
+        *([] if backup.tried else ["support is untested against the real product"]),
     ]
     if limits:
-        yield f"{copy.tool}: {'; '.join(limits)}"
+        yield f"{backup.tool}: {'; '.join(limits)}"
 
 
-def _cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
+def _format_cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
     """Yield the table cells of a PVC or database, one line per backup."""
     name = f"{row.namespace}/{row.name}" if row.namespace else row.name
-    own = (
+    data_cells = (
         name if row.kind in {CLAIM, INLINE_VOLUME} else f"{name} (database)",
         listed([application.partition(" ")[2] for application in row.applications], 2)
         if row.applications
@@ -66,17 +66,23 @@ def _cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
         str(row.replicas or "?"),
         row.state,
     )
-    first, *further = [(*_of_copy(copy, now), copy.where or "?") for copy in row.backups] or [("-",) * 4]
-    proof = row.last_proven_restore
-    passed = moment(proof.at) if proof else None
-    yield (*own, *first, f"{age(passed, now)} ago, in {proof.seconds:.0f} s" if proof and passed else "-")
-    yield from ((*[""] * len(own), *cells, "") for cells in further)
+    first, *other_backups = [
+        (*_format_backup(backup, now), backup.where or "?") for backup in row.backups
+    ] or [("-",) * 4]
+    restore = row.last_proven_restore
+    restored_at = moment(restore.at) if restore else None
+    yield (
+        *data_cells,
+        *first,
+        f"{age(restored_at, now)} ago, in {restore.seconds:.0f} s" if restore and restored_at else "-",
+    )
+    yield from ((*[""] * len(data_cells), *cells, "") for cells in other_backups)
 
 
-def _of_copy(copy: Copy, now: datetime) -> tuple[str, str, str]:
-    name = copy.object.rpartition("/")[2]
-    schedule = "suspended" if copy.suspended else copy.schedule or "none"
-    last = moment(copy.last_success or "")
+def _format_backup(backup: Copy, now: datetime) -> tuple[str, str, str]:
+    name = backup.object.rpartition("/")[2]
+    schedule = "suspended" if backup.suspended else backup.schedule or "none"
+    last = moment(backup.last_success or "")
     if last is None:
-        return f"{copy.tool} {name}", schedule, "?" if copy.last_success is None else "never"
-    return f"{copy.tool} {name}", schedule, f"{age(last, now)} ago"
+        return f"{backup.tool} {name}", schedule, "?" if backup.last_success is None else "never"
+    return f"{backup.tool} {name}", schedule, f"{age(last, now)} ago"

@@ -13,9 +13,9 @@ from clusterspec.suites import INVENTORY
 if TYPE_CHECKING:
     from clusterspec.cli.owner import Owner
 
-_LIVE = ("kubeconfig", "context", "network", "secrets", "no_logs")
+_LIVE_ONLY_OPTIONS = ("kubeconfig", "context", "network", "secrets", "no_logs")
 WEBSITES, ALL = "websites", "all"
-_MORE = """\
+_HELP_DETAILS = """\
 The check changes nothing, reads no Secret values, and without --network connects only to the API server.
 It needs only the get and list permissions, and reports which resources it was not allowed to read.
 A problem makes the result red. A warning is based only on a log or a heuristic, and is red only with --strict."""
@@ -27,9 +27,9 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "check",
         "check the health of the cluster in your kubeconfig and report root causes; needs no inventory",
-        _check,
+        _run_check,
         *("--kubeconfig", "--context", "--run-dir"),
-        more=_MORE,
+        more=_HELP_DETAILS,
     )
     add_scope(parser, secrets="names")
     parser.add_argument(
@@ -110,58 +110,61 @@ def add_forms(parser: argparse.ArgumentParser) -> None:
 
 def add_scope(parser: argparse.ArgumentParser, secrets: str) -> None:
     """Add the options that limit what is read. ``secrets`` is the default shown in the help."""
-    where = parser.add_mutually_exclusive_group()
-    where.add_argument("-n", "--namespace", type=_namespace, metavar="NAME", help="limit the command to this namespace")
-    where.add_argument(
+    namespace_group = parser.add_mutually_exclusive_group()
+    namespace_group.add_argument(
+        "-n", "--namespace", type=_parse_namespace, metavar="NAME", help="limit the command to this namespace"
+    )
+    namespace_group.add_argument(
         "-A", "--all-namespaces", action="store_true", help="all namespaces that you may read (the default)"
     )
     parser.add_argument(
         "--secrets",
         choices=("none", "names", "keys"),
-        help=f"how much to read from Secrets; with `keys` the API server also sends the values, which are discarded (default: {secrets})",
+        help="how much to read from Secrets; with `keys` the API server also sends the values, which are "
+        f"discarded (default: {secrets})",
     )
     parser.add_argument("--no-logs", action="store_true", help="do not read container logs")
 
 
-def _namespace(text: str) -> str:
+def _parse_namespace(text: str) -> str:
     if not re.fullmatch(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?", text):
         raise argparse.ArgumentTypeError(f"{text!r} is not a name of lower-case letters, digits and hyphens")
     return text
 
 
-def _check(given: argparse.Namespace) -> Answer:
-    if given.network == ALL and given.namespace:
+def _run_check(args: argparse.Namespace) -> Answer:
+    if args.network == ALL and args.namespace:
         raise Failure(
             f"--network checks the whole cluster: leave out --namespace, or use --network={WEBSITES}"
         )
-    if given.ca_file and not given.network:
+    if args.ca_file and not args.network:
         raise Failure("--ca-file requires --network")
-    if given.snapshot and (options := [name for name in _LIVE if getattr(given, name)]):
+    if args.snapshot and (options := [name for name in _LIVE_ONLY_OPTIONS if getattr(args, name)]):
         raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
     from clusterspec.cli import owner
 
-    stated = owner.of(given)
-    if given.rules:
+    settings = owner.of(args)
+    if args.rules:
         from clusterspec.cli import rules
 
-        return rules.listed(stated.expectations)
+        return rules.listed(settings.expectations)
     from clusterspec.cli import check_result
 
-    if given.network == ALL:
+    if args.network == ALL:
         from clusterspec.cli import live
 
-        return live.with_network(given, stated)
+        return live.with_network(args, settings)
     with check_result.without_garbage_collection():
-        return _of_objects(given, stated)
+        return _check_objects(args, settings)
 
 
-def _of_objects(given: argparse.Namespace, stated: Owner) -> Answer:
-    if given.snapshot:
+def _check_objects(args: argparse.Namespace, settings: Owner) -> Answer:
+    if args.snapshot:
         from clusterspec.cli import offline
 
         return offline.answer(
-            given.snapshot, given.namespace or "", stated.accepted, stated.expectations, given
+            args.snapshot, args.namespace or "", settings.accepted, settings.expectations, args
         )
     from clusterspec.cli import live
 
-    return live.answer(given, stated)
+    return live.answer(args, settings)

@@ -53,7 +53,7 @@ def record(
     now = datetime.now(UTC)
     scenarios = tuple(
         replace(
-            suppress_causes(_with_slugs(scenario), snapshot.expectations, accepted, now.date()),
+            suppress_causes(_add_slugs(scenario), snapshot.expectations, accepted, now.date()),
             started=run.started,
         )
         for scenario in (*verdicts.scenarios(snapshot, accepted, now.date()), *asked)
@@ -86,7 +86,7 @@ def with_applications(run: Run, snapshot: Snapshot) -> Run:
     return replace(run, applications=applications)
 
 
-def _with_slugs(scenario: Scenario) -> Scenario:
+def _add_slugs(scenario: Scenario) -> Scenario:
     """Add known-issue slugs to a scenario's causes, because JSON consumers identify causes by them."""
     if not scenario.diagnosis:
         return scenario
@@ -98,7 +98,7 @@ def _with_slugs(scenario: Scenario) -> Scenario:
 
 
 def answer(
-    given: argparse.Namespace | None,
+    args: argparse.Namespace | None,
     run: Run,
     judged: Judged,
     more: Mapping[str, object],
@@ -108,17 +108,19 @@ def answer(
 
     ``more`` holds additional keys for the full JSON document.
     """
-    found = digest(run, judged)
-    status = Status.INTERRUPTED if run.interrupted.startswith("KeyboardInterrupt") else _STATUS[found.colour]
+    run_digest = digest(run, judged)
+    status = (
+        Status.INTERRUPTED if run.interrupted.startswith("KeyboardInterrupt") else _STATUS[run_digest.colour]
+    )
     report = {"report": str(page)} if page else {}
-    if given and given.short:
-        return Answer(data={**brief.document(found), **report}, status=status, compact=True)
-    style = console.Style.of(sys.stdout, verbose=bool(given and given.verbose))
-    lines = console.lines(found, style, text.moment(run.started))
+    if args and args.short:
+        return Answer(data={**brief.document(run_digest), **report}, status=status, compact=True)
+    style = console.Style.of(sys.stdout, verbose=bool(args and args.verbose))
+    lines = console.lines(run_digest, style, text.moment(run.started))
     if page:
         lines.append(line_of_report(page))
-    whole = {**results.results(run, judged), **report, **more} if not given or given.output == "json" else {}
-    return Answer("\n".join(lines), whole, status)
+    document = {**results.results(run, judged), **report, **more} if not args or args.output == "json" else {}
+    return Answer("\n".join(lines), document, status)
 
 
 def line_of_report(page: Path) -> str:

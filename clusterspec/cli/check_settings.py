@@ -15,9 +15,9 @@ if TYPE_CHECKING:
     from clusterspec.inventory import Inventory
 
 
-def of(given: argparse.Namespace, check: Check, snapshot: Snapshot, version: str) -> dict[str, str]:
+def of(args: argparse.Namespace, check: Check, snapshot: Snapshot, version: str) -> dict[str, str]:
     """Return the flattened inventory. No verdict needs it, so it is discovered only for full JSON output."""
-    if given.output != "json" or given.short:
+    if args.output != "json" or args.short:
         return {}
     from clusterspec.discovery import survey
     from clusterspec.discovery.draft import Sources
@@ -31,17 +31,17 @@ def of(given: argparse.Namespace, check: Check, snapshot: Snapshot, version: str
         return {}  # a cluster that no inventory can describe still gets its verdict
 
 
-def as_stated(found: Inventory, owner: Owner) -> Inventory:
+def as_stated(inventory: Inventory, owner: Owner) -> Inventory:
     """Apply the user's settings to a discovered inventory."""
     from clusterspec.inventory.cluster import PromisedBackup
 
-    stated = owner.expectations
+    expectations = owner.expectations
     cluster = replace(
-        found.cluster,
-        optional_nodes=stated.optional_nodes,
-        idle_workloads=(*found.cluster.idle_workloads, *stated.idle_workloads),
-        operators=tuple(path.absolute() for path in stated.operator_files),
-        promised_backups=tuple(starmap(PromisedBackup, stated.promised_backups.items())),
-        disabled_rules=tuple(sorted(stated.disabled)),
+        inventory.cluster,
+        optional_nodes=expectations.optional_nodes,
+        idle_workloads=(*inventory.cluster.idle_workloads, *expectations.idle_workloads),
+        operators=tuple(path.absolute() for path in expectations.operator_files),
+        promised_backups=tuple(starmap(PromisedBackup, expectations.promised_backups.items())),
+        disabled_rules=tuple(sorted(expectations.disabled)),
     )
-    return replace(found, cluster=cluster, accepted=owner.accepted)
+    return replace(inventory, cluster=cluster, accepted=owner.accepted)

@@ -64,52 +64,52 @@ class Check:
 
     def __init__(
         self,
-        given: argparse.Namespace,
+        args: argparse.Namespace,
         owner: Owner,
         access: Kubeconfig,
         redactor: Redactor,
         roots: Path | None,
     ) -> None:
         self._began, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
-        self._args, self.redactor, self._ca_bundle = given, redactor, roots
+        self._args, self.redactor, self._ca_bundle = args, redactor, roots
         self.owner, self.access = owner, access
         self.api = Api(access.path, LocalVantage(WORKSTATION))
-        self.out = (given.run_dir or paths.runs(Path.cwd())).absolute()
+        self.out = (args.run_dir or paths.runs(Path.cwd())).absolute()
         self.lists: ListCache | None = None
         self._scope: tuple[str, list[str]] | None = None
 
     @property
     def namespace(self) -> str:
         """The namespace to which the check is limited, or "" for all namespaces."""
-        return self._visible()[0]
+        return self._resolve_scope()[0]
 
     @property
     def remarks(self) -> list[str]:
         """Notes that tell the user how the scope of the check was limited."""
-        return self._visible()[1]
+        return self._resolve_scope()[1]
 
-    def _visible(self) -> tuple[str, list[str]]:
+    def _resolve_scope(self) -> tuple[str, list[str]]:
         self._scope = self._scope or visible(self.api, self.access.path, self._args.namespace or "")
         return self._scope
 
     def take(self, cache: Callable[[str], ListCache] | None = None) -> tuple[Snapshot, Fingerprint]:
         """Take a snapshot. ``cache`` creates a namespace's list cache, which ``api`` then reuses."""
-        given = self._args
+        args = self._args
 
-        def of_namespace(namespace: str) -> tuple[Snapshot, Fingerprint]:
+        def snapshot_namespace(namespace: str) -> tuple[Snapshot, Fingerprint]:
             if cache:
                 self.lists = cache(namespace)
                 self.api = self.api.caching(self.lists)
-            return changes.take(self.api, namespace, secrets=given.secrets or "names", logs=not given.no_logs)
+            return changes.take(self.api, namespace, secrets=args.secrets or "names", logs=not args.no_logs)
 
         if self._scope:
-            taken, fingerprint = of_namespace(self.namespace)
+            snapshot, fingerprint = snapshot_namespace(self.namespace)
         else:
-            (taken, fingerprint), remarks = as_far_as_visible(
-                of_namespace, self.api, self.access.path, given.namespace or ""
+            (snapshot, fingerprint), remarks = as_far_as_visible(
+                snapshot_namespace, self.api, self.access.path, args.namespace or ""
             )
-            self._scope = taken.namespace, remarks
-        return memory.recall(taken.expecting(self.owner.expectations), self.out), fingerprint
+            self._scope = snapshot.namespace, remarks
+        return memory.recall(snapshot.expecting(self.owner.expectations), self.out), fingerprint
 
     def version(self) -> str:
         """Return the API server's version, or "" if it does not report one."""
@@ -141,8 +141,8 @@ class Check:
         from clusterspec.discovery import login_starts
         from clusterspec.websites import checking, survey
 
-        asked = survey.Survey(snapshot, self.visitor())
-        return checking.of_visitors(asked, self.owner.accepted, login_starts.by_host(snapshot), served)
+        site_survey = survey.Survey(snapshot, self.visitor())
+        return checking.of_visitors(site_survey, self.owner.accepted, login_starts.by_host(snapshot), served)
 
     def alerts(self, snapshot: Snapshot) -> Scenario:
         """Read the firing alerts."""
@@ -166,7 +166,7 @@ class Check:
             "",
             self._started,
             identity=str(part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")),
-            command=_command_line(self._args),
+            command=_format_command_line(self._args),
             facts=facts or {},
             versions={"kubernetes": version} if version else {},
             notes=tuple(map(text.sentence, self.remarks)),
@@ -186,7 +186,7 @@ class Check:
 
 @contextlib.contextmanager
 def prepared(
-    given: argparse.Namespace, ca_file: Path | None = None
+    args: argparse.Namespace, ca_file: Path | None = None
 ) -> Generator[tuple[Redactor, Path | None]]:
     """Yield a redactor that learns every credential this process reads, and the CA bundle.
 
@@ -196,13 +196,13 @@ def prepared(
     with (
         heard_by(redactor.know),
         trust_ca(ca_file) as inventory_bundle,
-        trust_ca(getattr(given, "ca_file", None), "--ca-file") as combined_bundle,
+        trust_ca(getattr(args, "ca_file", None), "--ca-file") as combined_bundle,
     ):
         yield redactor, combined_bundle or inventory_bundle
 
 
-def _command_line(given: argparse.Namespace) -> str:
+def _format_command_line(args: argparse.Namespace) -> str:
     """Format the command line, omitting the arguments of a command after --, which may contain a password."""
-    passed = getattr(given, "passed", ())
-    own = given.typed[: len(given.typed) - len(passed)]
-    return shlex.join(["clusterspec", *own, *(Path(word).name for word in passed[:1])])
+    wrapped_command = getattr(args, "passed", ())
+    own_arguments = args.typed[: len(args.typed) - len(wrapped_command)]
+    return shlex.join(["clusterspec", *own_arguments, *(Path(word).name for word in wrapped_command[:1])])

@@ -9,6 +9,6 @@ from clusterspec.inventory import Inventory, load
 from clusterspec.provisioning.credentials import directed
 
 
-def described(given: argparse.Namespace, file: Path) -> Inventory:
+def described(args: argparse.Namespace, file: Path) -> Inventory:
     """Load the inventory and apply ``--kubeconfig`` and ``--context`` to it. Raises ``Problem``."""
-    return directed(load(file), getattr(given, "kubeconfig", None), getattr(given, "context", None))
+    return directed(load(file), getattr(args, "kubeconfig", None), getattr(args, "context", None))

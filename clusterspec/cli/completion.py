@@ -11,9 +11,9 @@ import yaml
 
 def contexts(kubeconfig: Path | None) -> list[str]:
     """Return the names of the contexts in the files that kubectl would read."""
-    listed = str(kubeconfig or os.environ.get("KUBECONFIG") or Path.home() / ".kube/config")
+    search_path = str(kubeconfig or os.environ.get("KUBECONFIG") or Path.home() / ".kube/config")
     names = set[str]()
-    for file in map(Path, listed.split(os.pathsep)):
+    for file in map(Path, search_path.split(os.pathsep)):
         # Shell completion cannot display errors.
         with suppress(OSError, yaml.YAMLError, LookupError, TypeError):
             if file.is_file():

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from clusterspec.repository.audit import Audit
     from clusterspec.repository.checking import Terms
 
-_MORE = """\
+_HELP_DETAILS = """\
 Findings are printed as `path:line: rule message`; `clusterspec explain RULE` says why a rule exists.
 The exit status is 1 for a violation, and 2 if there is none but something could not be read or checked.
 A warning affects the exit status only if --enable names its rule or --against shows that it is new.
@@ -28,12 +28,19 @@ In a pull request, --against origin/main needs no baseline."""
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    about = "check a GitOps repository against architecture rules; needs no cluster"
-    parser = parsing.command(commands, "decisions", about, _decisions, more=_MORE)
+    help_text = "check a GitOps repository against architecture rules; needs no cluster"
+    parser = parsing.command(commands, "decisions", help_text, _run_decisions, more=_HELP_DETAILS)
     parser.add_argument(
-        "repository", nargs="?", type=parsing.path, default=Path(), metavar="FOLDER", help="the checkout (default: .)"
+        "repository",
+        nargs="?",
+        type=parsing.path,
+        default=Path(),
+        metavar="FOLDER",
+        help="the checkout (default: .)",
     )
-    parser.add_argument("--rules", action="store_true", help="list the rules and whether each is enabled in FOLDER")
+    parser.add_argument(
+        "--rules", action="store_true", help="list the rules and whether each is enabled in FOLDER"
+    )
     parser.add_argument(
         "--enable",
         action="append",
@@ -47,84 +54,91 @@ def add(commands: parsing.Commands) -> None:
         help="report only findings introduced since this commit or branch, and what the change would destroy",
     )
     parser.add_argument("--each", action="store_true", help="list every finding instead of one per cause")
-    parser.add_argument("-v", "--verbose", action="store_true", help="also list what cannot be checked from the files alone")
-    for option, about in (
-        ("--waivers", "violations that are permitted until a date (default: FOLDER/clusterspec-waivers.toml)"),
+    parser.add_argument(
+        "-v", "--verbose", action="store_true", help="also list what cannot be checked from the files alone"
+    )
+    for option, help_text in (
+        (
+            "--waivers",
+            "violations that are permitted until a date (default: FOLDER/clusterspec-waivers.toml)",
+        ),
         ("--baseline", "known findings to ignore (default: FOLDER/clusterspec-baseline.toml)"),
         ("--sarif", "write the findings as SARIF 2.1.0"),
     ):
-        parser.add_argument(option, type=parsing.path, metavar="FILE", help=about)
-    kept = parser.add_mutually_exclusive_group()
-    kept.add_argument("--write-baseline", action="store_true", help="accept all current findings")
-    kept.add_argument("--no-baseline", action="store_true", help="also list the findings of the baseline")
+        parser.add_argument(option, type=parsing.path, metavar="FILE", help=help_text)
+    baseline_group = parser.add_mutually_exclusive_group()
+    baseline_group.add_argument("--write-baseline", action="store_true", help="accept all current findings")
+    baseline_group.add_argument(
+        "--no-baseline", action="store_true", help="also list the findings of the baseline"
+    )
     parser.add_argument("--annotations", choices=("github",), help="print the findings as annotations too")
 
 
-def _decisions(given: argparse.Namespace) -> Answer:
+def _run_decisions(args: argparse.Namespace) -> Answer:
     extras.require("repository")
-    with garbage.rarely_collected(), _interrupted_by_sigterm():
-        return _answer(given)
+    with garbage.rarely_collected(), _interrupt_on_sigterm():
+        return _check_repository(args)
 
 
-def _refuse_wrong(given: argparse.Namespace) -> None:
+def _validate_args(args: argparse.Namespace) -> None:
     from clusterspec.repository import settings
     from clusterspec.repository.decision import discover
 
-    if not given.repository.is_dir():
-        raise Failure(f"{given.repository} is not a folder")
-    for named in (given.waivers, None if given.write_baseline else given.baseline):
-        if named is not None and not named.is_file():
-            raise Failure(f"{named} is not a file")
-    for complaint in settings.unknown(set(given.enable) - {settings.ALL}, discover()):
+    if not args.repository.is_dir():
+        raise Failure(f"{args.repository} is not a folder")
+    for file in (args.waivers, None if args.write_baseline else args.baseline):
+        if file is not None and not file.is_file():
+            raise Failure(f"{file} is not a file")
+    for complaint in settings.unknown(set(args.enable) - {settings.ALL}, discover()):
         raise Failure(f"--enable: {complaint}")
-    if given.against is not None and given.write_baseline:
+    if args.against is not None and args.write_baseline:
         raise Failure("--write-baseline accepts the whole repository, and cannot be combined with --against")
 
 
-def _answer(given: argparse.Namespace) -> Answer:
+def _check_repository(args: argparse.Namespace) -> Answer:
     from clusterspec.cli import decisions_output
     from clusterspec.repository import baseline, checking, stored, waivers
     from clusterspec.resources import process_locks
 
-    _refuse_wrong(given)
-    root: Path = given.repository.absolute()
-    of_baseline = (given.baseline or root / baseline.NAME).absolute()
+    _validate_args(args)
+    root: Path = args.repository.absolute()
+    baseline_file = (args.baseline or root / baseline.NAME).absolute()
     try:
         terms = checking.terms(
             root,
-            (given.waivers or root / waivers.NAME).absolute(),
-            None if given.write_baseline or given.no_baseline else of_baseline,
-            (*given.enable, *checking.held_by(of_baseline)),
+            (args.waivers or root / waivers.NAME).absolute(),
+            None if args.write_baseline or args.no_baseline else baseline_file,
+            (*args.enable, *checking.held_by(baseline_file)),
         )
-    except stored.BadFile as wrong:
-        raise Failure(str(wrong)) from None
-    if given.rules:
+    except stored.BadFile as error:
+        raise Failure(str(error)) from None
+    if args.rules:
         return decisions_output.rules(terms.rules)
-    for left in process_locks.dead(checking.STAGED):
-        process_locks.remove(left)
+    for stale_folder in process_locks.dead(checking.STAGED):
+        process_locks.remove(stale_folder)
     with process_locks.folder(checking.STAGED, "command") as folder:
-        if given.against is None:
-            checked, compared = terms.judge(terms.read(folder)), ""
+        if args.against is None:
+            audit, base_commit = terms.judge(terms.read(folder)), ""
         else:
-            checked, compared = _change(terms, given.against, folder)
-    if given.write_baseline:
-        _write_baseline(checked, of_baseline)
-        checked = checking.with_baseline(terms, of_baseline).judge(checked.repository)
-    if given.sarif:
-        decisions_output.write_sarif(checked, given.sarif)
-    written = given.baseline or given.repository / baseline.NAME if given.write_baseline else None
+            audit, base_commit = _check_change(terms, args.against, folder)
+    if args.write_baseline:
+        _write_baseline(audit, baseline_file)
+        audit = checking.with_baseline(terms, baseline_file).judge(audit.repository)
+    if args.sarif:
+        decisions_output.write_sarif(audit, args.sarif)
+    new_baseline = args.baseline or args.repository / baseline.NAME if args.write_baseline else None
     return decisions_output.answer(
-        checked,
-        given.repository,
-        each=given.each,
-        annotations=bool(given.annotations),
-        written=written,
-        compared=compared,
-        verbose=given.verbose,
+        audit,
+        args.repository,
+        each=args.each,
+        annotations=bool(args.annotations),
+        written=new_baseline,
+        compared=base_commit,
+        verbose=args.verbose,
     )
 
 
-def _change(terms: Terms, against: str, folder: Path) -> tuple[Audit, str]:
+def _check_change(terms: Terms, against: str, folder: Path) -> tuple[Audit, str]:
     """Check a change. Return the audit and the base commit."""
     from clusterspec.repository.against import comparing, revision
 
@@ -136,31 +150,33 @@ def _change(terms: Terms, against: str, folder: Path) -> tuple[Audit, str]:
     return comparing.judge(terms, terms.read(folder), before), str(commit)
 
 
-def _write_baseline(checked: Audit, file: Path) -> None:
+def _write_baseline(audit: Audit, file: Path) -> None:
     from clusterspec.repository import baseline, waivers
     from clusterspec.repository.reading import programs
 
-    for each in checked.unread:
+    for unread in audit.unread:
         # These errors describe this machine, not the repository. Accepting them would hide findings on other
         # machines.
-        if programs.INSTALL in each.why or each.place.file == ".":
-            raise Failure(f"no baseline is written: {each.why}")
-    entries = [baseline.entry(waivers.UNREAD, each) for each in checked.unread]
-    for slug, one in checked.judgements.items():
+        if programs.INSTALL in unread.why or unread.place.file == ".":
+            raise Failure(f"no baseline is written: {unread.why}")
+    entries = [baseline.entry(waivers.UNREAD, unread) for unread in audit.unread]
+    for slug, judgement in audit.judgements.items():
         # The entry for an unreadable file already covers the violation that makes it unreadable.
-        findings = (finding for finding in one.findings if finding.unread is None)
-        entries += (baseline.entry(slug, each) for each in (*findings, *one.unsure) if not one.why)
+        findings = (finding for finding in judgement.findings if finding.unread is None)
+        entries += (
+            baseline.entry(slug, finding) for finding in (*findings, *judgement.unsure) if not judgement.why
+        )
     baseline.write(file, entries)
 
 
 @contextlib.contextmanager
-def _interrupted_by_sigterm() -> Generator[None]:
+def _interrupt_on_sigterm() -> Generator[None]:
     """Treat SIGTERM like Ctrl-C, so that Kustomize processes and the staged copy are cleaned up."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return
-    before = signal.signal(signal.SIGTERM, signal.default_int_handler)
+    previous_handler = signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         yield
     finally:
-        signal.signal(signal.SIGTERM, before)
+        signal.signal(signal.SIGTERM, previous_handler)

@@ -21,7 +21,7 @@ from clusterspec.repository.decision import Decision, discover
 from clusterspec.text import clean, counted
 
 _OFF = "off"
-_WORDS = {
+_VERDICT_LABELS = {
     "fail": "violated",
     listing.WARNING: "warn",
     "unknown": "unknown",
@@ -58,68 +58,81 @@ def answer(
     ``written`` is a newly written baseline file, and ``compared`` is the commit whose findings are omitted.
     ``verbose`` also lists what cannot be checked from the files alone.
     """
-    every = listing.everything(checked, together=not each)
-    found = [one for one in every if not one.waived]
-    seen = [replace(one, file=os.path.normpath(folder / one.file)) for one in found]
+    all_findings = listing.everything(checked, together=not each)
+    open_findings = [finding for finding in all_findings if not finding.waived]
+    relative_findings = [
+        replace(finding, file=os.path.normpath(folder / finding.file)) for finding in open_findings
+    ]
     outside = listing.outside(checked)
-    verdicts = {slug: _verdict(one) for slug, one in checked.judgements.items()}
-    violations = sum(one.level == "violation" for one in found)
-    counting = [one for one in found if one.level != listing.WARNING]
-    is_open = counting or "unknown" in verdicts.values()
+    verdicts = {slug: _get_verdict(judgement) for slug, judgement in checked.judgements.items()}
+    violations = sum(finding.level == "violation" for finding in open_findings)
+    errors = [finding for finding in open_findings if finding.level != listing.WARNING]
+    is_open = errors or "unknown" in verdicts.values()
     status = Status.RED if violations else Status.UNKNOWN if is_open else Status.OK
-    lines = [*map(_line, seen), *(sarif.github(seen) if annotations else ())]
+    lines = [
+        *map(_format_finding, relative_findings),
+        *(sarif.github(relative_findings) if annotations else ()),
+    ]
     if verbose:
         from_here = (replace(finding, file=os.path.normpath(folder / finding.file)) for finding in outside)
-        lines += (_line(finding, "not checked") for finding in from_here)
+        lines += (_format_finding(finding, "not checked") for finding in from_here)
     lines += [""] * bool(lines)
     lines += [f"Compared with {compared}."] * bool(compared)
-    notes = _outside_in_short(outside, verbose=verbose)
-    if (in_all := sum(not finding.waived for finding in listing.everything(checked, together=False))) > len(
-        found
-    ):
-        notes.append(f"Related findings are grouped into one line; --each lists all {in_all:,} findings.")
-    if len(counting) < len(found):
-        notes.append("Warnings may be false positives and do not fail the check, unless you pass --enable RULE.")
-    if top := _top(checked, folder):
+    notes = _summarize_unchecked(outside, verbose=verbose)
+    if (
+        ungrouped_count := sum(not finding.waived for finding in listing.everything(checked, together=False))
+    ) > len(open_findings):
         notes.append(
-            f"Paths in the manifests are relative to {top}: run `clusterspec decisions {shlex.quote(top)}`. "
+            f"Related findings are grouped into one line; --each lists all {ungrouped_count:,} findings."
+        )
+    if len(errors) < len(open_findings):
+        notes.append(
+            "Warnings may be false positives and do not fail the check, unless you pass --enable RULE."
+        )
+    if manifest_root := _find_manifest_root(checked, folder):
+        notes.append(
+            f"Paths in the manifests are relative to {manifest_root}: run `clusterspec decisions "
+            f"{shlex.quote(manifest_root)}`. "
             f"To skip other folders, set `exclude` in its {settings.NAME}."
         )
-    lines += _summary(checked, every, verdicts, written, notes)
+    lines += _format_summary(checked, all_findings, verdicts, written, notes)
     data = {
         "verdict": status.colour,
         "read": checked.summary,
         "rules": verdicts,
-        "findings": [asdict(one) for one in counting],
-        "warnings": [asdict(one) for one in found if one.level == listing.WARNING],
-        **({"top": top} if top else {}),
+        "findings": [asdict(finding) for finding in errors],
+        "warnings": [asdict(finding) for finding in open_findings if finding.level == listing.WARNING],
+        **({"top": manifest_root} if manifest_root else {}),
         "outside": [asdict(finding) for finding in outside],
-        "waived": [asdict(one) for one in every if one.waived and one.waived != audit.EARLIER],
+        "waived": [
+            asdict(finding) for finding in all_findings if finding.waived and finding.waived != audit.EARLIER
+        ],
         **({"against": compared} if compared else {}),
     }
     encoding = sys.stdout.encoding or "utf-8"
     return Answer(clean("\n".join(lines)).encode(encoding, "backslashreplace").decode(encoding), data, status)
 
 
-def _top(checked: Audit, folder: Path) -> str:
+def _find_manifest_root(checked: Audit, folder: Path) -> str:
     """Return the ancestor folder against which the manifests' missing paths resolve, or ""."""
-    read = checked.repository
-    root = read.root.resolve()
-    named = {
-        *(one.path for one in read.kustomizations if one.path),
-        *(synced.source.path for synced in read.synced),
-        *(source.path for source in read.foreign),
+    repository = checked.repository
+    root = repository.root.resolve()
+    referenced_paths = {
+        *(kustomization.path for kustomization in repository.kustomizations if kustomization.path),
+        *(synced.source.path for synced in repository.synced),
+        *(source.path for source in repository.foreign),
     }
-    missing = [Path(path) for path in named - read.files.folders]
-    for below, above in pairwise((root, *root.parents)):
-        if (below / ".git").exists():
+    missing = [Path(path) for path in referenced_paths - repository.files.folders]
+    for child, parent in pairwise((root, *root.parents)):
+        if (child / ".git").exists():
             break
         # Accept only paths that lead back into this folder or belong to the same checkout.
-        is_top = (above / ".git").exists()
+        is_git_root = (parent / ".git").exists()
         if any(
-            _is_folder(above / path) and (is_top or (above / path).is_relative_to(below)) for path in missing
+            _is_folder(parent / path) and (is_git_root or (parent / path).is_relative_to(child))
+            for path in missing
         ):
-            return os.path.normpath(folder / os.path.relpath(above, root))
+            return os.path.normpath(folder / os.path.relpath(parent, root))
     return ""
 
 
@@ -127,26 +140,26 @@ def _is_folder(path: Path) -> bool:
     return os.path.isdir(path)  # noqa: PTH112 - never raises, whatever a manifest calls its path
 
 
-def _verdict(judgement: Judgement) -> str:
+def _get_verdict(judgement: Judgement) -> str:
     if judgement.warns and judgement.findings and judgement.verdict is Verdict.PASS:
         return listing.WARNING
     return _OFF if judgement.rule.applies is settings.switched_off else judgement.verdict.value
 
 
-def _line(found: model.Violation, label: str = "unknown") -> str:
-    said = found.found if found.file.endswith(found.object) else f"{found.object}: {found.found}"
-    if found.level == "violation":
-        said += f". Expected: {found.would_satisfy}"
-    elif found.level == listing.WARNING:
-        said = f"warning: {said}. Expected: {found.would_satisfy}"
-    elif found.rule != waivers.UNREAD:
-        said = f"{label}: {said}"
-    line = " ".join(f"{found.file}:{found.line}: {found.rule} {said}".split("\n"))
+def _format_finding(finding: model.Violation, label: str = "unknown") -> str:
+    message = finding.found if finding.file.endswith(finding.object) else f"{finding.object}: {finding.found}"
+    if finding.level == "violation":
+        message += f". Expected: {finding.would_satisfy}"
+    elif finding.level == listing.WARNING:
+        message = f"warning: {message}. Expected: {finding.would_satisfy}"
+    elif finding.rule != waivers.UNREAD:
+        message = f"{label}: {message}"
+    line = " ".join(f"{finding.file}:{finding.line}: {finding.rule} {message}".split("\n"))
     # CI runners interpret "::" and "##[" as workflow commands.
     return ("./" * line.lstrip().startswith("::") + line).replace("##[", "## [")
 
 
-def _outside_in_short(outside: list[model.Violation], *, verbose: bool) -> list[str]:
+def _summarize_unchecked(outside: list[model.Violation], *, verbose: bool) -> list[str]:
     if not outside:
         return []
     by_rule = ", ".join(
@@ -156,28 +169,30 @@ def _outside_in_short(outside: list[model.Violation], *, verbose: bool) -> list[
     return [f"Not checked, because the files alone are not enough: {by_rule}.{hint}"]
 
 
-def _summary(
+def _format_summary(
     checked: Audit,
-    every: list[model.Violation],
+    all_findings: list[model.Violation],
     verdicts: dict[str, str],
     written: Path | None,
     notes: list[str],
 ) -> Iterator[str]:
-    found = [one for one in every if not one.waived]
-    violations = sum(one.level == "violation" for one in found)
-    reasons = Counter(one.waived for one in every if one.waived)
+    open_findings = [finding for finding in all_findings if not finding.waived]
+    violations = sum(finding.level == "violation" for finding in open_findings)
+    reasons = Counter(finding.waived for finding in all_findings if finding.waived)
     known, excluded = reasons.pop(audit.IN_BASELINE, 0), reasons.pop(audit.EXCLUDED, 0)
     earlier = reasons.pop(audit.EARLIER, 0)
     counts = Counter(verdicts.values())
     yield f"Read: {checked.summary or 'nothing'}."
-    yield f"Rules: {', '.join(f'{counts[key]} {word}' for key, word in _WORDS.items() if counts[key])}."
-    if unknown := [slug for slug, one in checked.judgements.items() if one.verdict is Verdict.UNKNOWN]:
+    yield f"Rules: {', '.join(f'{counts[key]} {word}' for key, word in _VERDICT_LABELS.items() if counts[key])}."
+    if unknown := [
+        slug for slug, judgement in checked.judgements.items() if judgement.verdict is Verdict.UNKNOWN
+    ]:
         yield f"Unknown: {', '.join(unknown)}."
     yield from notes
-    warnings = sum(one.level == listing.WARNING for one in found)
-    more = {
+    warnings = sum(finding.level == listing.WARNING for finding in open_findings)
+    other_counts = {
         "warning" if warnings == 1 else "warnings": warnings,
-        "not checked": len(found) - violations - warnings,
+        "not checked": len(open_findings) - violations - warnings,
         "from before the change": earlier,
         "in the baseline": known,
         "waived": reasons.total(),
@@ -185,36 +200,43 @@ def _summary(
     }
     parts = [
         counted(violations, "violation"),
-        *(f"{count:,} {word}" for word, count in more.items() if count),
+        *(f"{count:,} {word}" for word, count in other_counts.items() if count),
     ]
     yield f"{', '.join(parts)}."
     if written:
         yield f"The baseline is in {written}: commit it."
     elif checked.mended:
         yield f"Baseline entries no longer found: {checked.mended}. Run with --write-baseline to remove them."
-    elif found and checked.repository.earlier:
+    elif open_findings and checked.repository.earlier:
         yield "`clusterspec explain RULE` explains a rule, and how to waive a finding."
-    elif found and not known:
+    elif open_findings and not known:
         yield "`clusterspec explain RULE` explains a rule; --write-baseline accepts these findings."
 
 
 def write_sarif(checked: Audit, file: Path) -> None:
     """Write the findings that are not waived as SARIF. Raises ``OSError``."""
-    on = [each for each in checking.decisions(checked) if _verdict(checked.judgements[each.rule]) != _OFF]
-    found = [each for each in listing.everything(checked) if not each.waived]
-    sarif.write(file, sarif.document(on, found, paths.version(), unjudged=listing.unjudged(checked)))
+    enabled_rules = [
+        decision
+        for decision in checking.decisions(checked)
+        if _get_verdict(checked.judgements[decision.rule]) != _OFF
+    ]
+    open_findings = [finding for finding in listing.everything(checked) if not finding.waived]
+    sarif.write(
+        file,
+        sarif.document(enabled_rules, open_findings, paths.version(), unjudged=listing.unjudged(checked)),
+    )
 
 
-def rules(every: Iterable[Decision]) -> Answer:
+def rules(decisions: Iterable[Decision]) -> Answer:
     """List each rule with its requirement and whether it is enabled."""
     rows = [
         {
-            "rule": each.slug,
-            "on": each.applies is not settings.switched_off,
-            "warns": each.warns,
-            "decision": catalogue.decisions()[each.slug][0],
+            "rule": decision.slug,
+            "on": decision.applies is not settings.switched_off,
+            "warns": decision.warns,
+            "decision": catalogue.decisions()[decision.slug][0],
         }
-        for each in every
+        for decision in decisions
     ]
     cells = [
         columns.Row(
@@ -233,30 +255,34 @@ def rules(every: Iterable[Decision]) -> Answer:
 def explanation(slug: str) -> Answer:
     """Explain a rule: its requirement, its rationale, and how to enable or disable it."""
     rule = discover().get(slug)
-    title, why = OWN[slug] if rule is None else catalogue.decisions()[slug]
-    said = {"Why": why}
+    title, rationale = OWN[slug] if rule is None else catalogue.decisions()[slug]
+    fields = {"Why": rationale}
     if rule is not None:
         from clusterspec.diagnosis import causes
 
         incident = causes.discover()[rule.incident]
-        default, key = ("off, because many repositories deliberately differ", "enable") if rule.optional else ("on", "disable")
+        default, key = (
+            ("off, because many repositories deliberately differ", "enable")
+            if rule.optional
+            else ("on", "disable")
+        )
         if rule.warns:
             default, key = "a warning, which fails only a change that introduces it (--against)", "enable"
-        said |= {
+        fields |= {
             "Symptom": incident.symptom,
             "Cure": incident.remediation,
             "Not covered": catalogue.not_covered(slug),
             "By default": f'{default}. To change it, write {key} = ["{slug}"] into {settings.NAME}.',
         }
     if slug in catalogue.OF_A_CHANGE:
-        said["By default"] = "on with --against."
-        said["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}.'
+        fields["By default"] = "on with --against."
+        fields["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}.'
     elif slug != listing.WAIVERS:
-        said["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}, or --write-baseline.'
-    lines = Style.of(sys.stdout).fields(said)
+        fields["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}, or --write-baseline.'
+    lines = Style.of(sys.stdout).fields(fields)
     data = {
         "rule": slug,
         "decision": title,
-        **{label.lower().replace(" ", "_"): text for label, text in said.items()},
+        **{label.lower().replace(" ", "_"): text for label, text in fields.items()},
     }
     return Answer("\n".join([f"{slug}: {title}", *lines]), data)

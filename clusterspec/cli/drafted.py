@@ -38,44 +38,51 @@ class Drafted:
     def of(cls, check: Check, folder: Path) -> Drafted:
         """Discover the inventory and write it into a folder. Raises CannotObserve."""
         sources = Sources(check.access.path, check.api.vantage, folder / "check.toml")
-        found = survey.with_network(sources, check.api, check.namespace, check.remarks)
+        discovered = survey.with_network(sources, check.api, check.namespace, check.remarks)
         # A run is compared with earlier ones of an inventory of the same name.
-        file = sources.path.with_stem("-".join(filter(None, ("check", found.namespace))))
-        file.write_text(write(check_settings.as_stated(found.inventory, check.owner)), encoding="utf-8")
+        file = sources.path.with_stem("-".join(filter(None, ("check", discovered.namespace))))
+        file.write_text(write(check_settings.as_stated(discovered.inventory, check.owner)), encoding="utf-8")
         access = check.access
         # A kubeconfig from a pipe cannot be read twice, so pass its saved copy.
-        return cls(file, found, str(access if all(each.is_file() for each in access.files) else access.path))
+        return cls(
+            file, discovered, str(access if all(source.is_file() for source in access.files) else access.path)
+        )
 
-    def options(self, given: argparse.Namespace) -> list[str]:
+    def options(self, args: argparse.Namespace) -> list[str]:
         """Return the pytest options, except for the scenario selection."""
         return [
             *(f"--inventory={self.file}", f"--as-check={self.found.namespace}", "--numprocesses=0"),
-            *session.options_of(argparse.Namespace(**{**vars(given), "kubeconfig": self.kubeconfig})),
-            *(["--strict-findings"] if given.strict else ()),
+            *session.options_of(argparse.Namespace(**{**vars(args), "kubeconfig": self.kubeconfig})),
+            *(["--strict-findings"] if args.strict else ()),
         ]
 
 
 def handover(
-    check: Check, snapshot: Snapshot, fingerprint: Fingerprint, asked: Sequence[Scenario]
+    check: Check, snapshot: Snapshot, fingerprint: Fingerprint, network_scenarios: Sequence[Scenario]
 ) -> Handover:
     """Build the pytest plugin that carries the check's own results into the run.
 
     Reusing these results ensures that no host is skipped because the discovered inventory omits it.
     """
     started, redactor = text.timestamp(datetime.now(UTC)), check.redactor
-    decided = (
+    redacted_scenarios = (
         codec.map_text(replace(scenario, started=started), redactor.text, facts=redactor.data)
-        for scenario in asked
+        for scenario in network_scenarios
     )
-    return Handover(snapshot, fingerprint, check.lists or ListCache(), tuple(decided))
+    return Handover(snapshot, fingerprint, check.lists or ListCache(), tuple(redacted_scenarios))
 
 
 def run_quietly(
     options: Sequence[str], plugins: Sequence[object], *, may_be_empty: bool = False
 ) -> session.Ended:
     """Run pytest without its output. Raises ``Failure`` if it has saved no run."""
-    with contextlib.redirect_stdout(io.StringIO()) as said:
-        ended = session.run(["-q", "--no-header", "--tb=no", *options], plugins=plugins)
-    if not (ended.is_empty and may_be_empty) and (ended.folder is None or not ended.results.get("scenarios")):
-        raise Failure(f"no scenario was run:\n{said.getvalue().strip()}", ended.status or Status.UNKNOWN)
-    return ended
+    with contextlib.redirect_stdout(io.StringIO()) as captured_output:
+        session_result = session.run(["-q", "--no-header", "--tb=no", *options], plugins=plugins)
+    if not (session_result.is_empty and may_be_empty) and (
+        session_result.folder is None or not session_result.results.get("scenarios")
+    ):
+        raise Failure(
+            f"no scenario was run:\n{captured_output.getvalue().strip()}",
+            session_result.status or Status.UNKNOWN,
+        )
+    return session_result

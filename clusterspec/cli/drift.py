@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from clusterspec.findings.finding import Finding
     from clusterspec.probes.settings.recorded import Settings
 
-_MORE = """\
+_HELP_DETAILS = """\
 Reads the settings of Vault, the identity provider, the applications, the DNS zone and RBAC, if the inventory has them,
 and changes nothing. Also lists workloads, CronJobs, Ingresses, Services and volumes that were fully or partly removed.
 Accepted settings are stored without secrets in INVENTORY.settings.json; commit that file to Git."""
@@ -29,9 +29,9 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "drift",
         "list the settings that changed outside Git, or accept them",
-        _drift,
+        _run_drift,
         *("--inventory", "--kubeconfig", "--context"),
-        more=_MORE,
+        more=_HELP_DETAILS,
     )
     parser.add_argument(
         "--accept",
@@ -43,8 +43,8 @@ def add(commands: parsing.Commands) -> None:
     parser.set_defaults(suite=None)
 
 
-def _drift(given: argparse.Namespace) -> Answer:
-    run.locate(given)
+def _run_drift(args: argparse.Namespace) -> Answer:
+    run.locate(args)
     from clusterspec.cli import cluster
     from clusterspec.probes.settings.holdings import HOLDINGS, losses
     from clusterspec.probes.settings.recorded import differences
@@ -54,61 +54,65 @@ def _drift(given: argparse.Namespace) -> Answer:
     from clusterspec.runner.options import find_own_tools
 
     find_own_tools()
-    inventory = cluster.described(given, given.inventory)
+    inventory = cluster.described(args, args.inventory)
     provider = provider_for(inventory, Options())
-    file = baseline.file_of(Path(getattr(provider, "attached_inventory", given.inventory)))
+    file = baseline.file_of(Path(getattr(provider, "attached_inventory", args.inventory)))
     with trust_ca(inventory.cluster.ca_file):
-        accepted, now = baseline.read(file), baseline.present(provider.attach())
-    found = [
+        accepted, current = baseline.read(file), baseline.present(provider.attach())
+    findings = [
         finding
-        for source, settings in now.settings.items()
+        for source, settings in current.settings.items()
         if source in accepted
         for finding in (losses if source == HOLDINGS else differences)(accepted[source], settings)
     ]
-    new = [source for source in now.settings if source not in accepted]
-    if given.accept is not None:
-        found = [finding for finding in found if fnmatchcase(finding.object, given.accept)]
-        if given.accept != "*" and not found:
-            raise Failure(f"no changed object matches {given.accept!r}")
-        baseline.write(file, _accepting(given.accept, accepted, now.settings))
-        summary = f"accepted in {file}: {', '.join(now.settings) if given.accept == '*' else given.accept}"
-    elif new:
-        summary = f"no settings have been accepted yet for {', '.join(new)}"
+    new_sources = [source for source in current.settings if source not in accepted]
+    if args.accept is not None:
+        findings = [finding for finding in findings if fnmatchcase(finding.object, args.accept)]
+        if args.accept != "*" and not findings:
+            raise Failure(f"no changed object matches {args.accept!r}")
+        baseline.write(file, _merge_accepted(args.accept, accepted, current.settings))
+        summary = f"accepted in {file}: {', '.join(current.settings) if args.accept == '*' else args.accept}"
+    elif new_sources:
+        summary = f"no settings have been accepted yet for {', '.join(new_sources)}"
     else:
-        summary = "" if found else f"no change in {', '.join(now.settings)}"
+        summary = "" if findings else f"no change in {', '.join(current.settings)}"
     # Files written by earlier releases have no object list, but still count as complete.
-    lacking = given.accept is None and any(source != HOLDINGS for source in new)
-    status = Status.UNKNOWN if now.unread or lacking else Status.OK
-    data = {"file": file, "changes": [finding.as_json() for finding in found], "unread": now.unread}
-    lines = _lines(found, now.unread, summary, is_open=given.accept is None and bool(found or new))
-    return Answer("\n".join(lines), data, Status.RED if found and given.accept is None else status)
+    has_unaccepted_source = args.accept is None and any(source != HOLDINGS for source in new_sources)
+    status = Status.UNKNOWN if current.unread or has_unaccepted_source else Status.OK
+    data = {"file": file, "changes": [finding.as_json() for finding in findings], "unread": current.unread}
+    lines = _format_changes(
+        findings, current.unread, summary, is_open=args.accept is None and bool(findings or new_sources)
+    )
+    return Answer("\n".join(lines), data, Status.RED if findings and args.accept is None else status)
 
 
-def _accepting(
+def _merge_accepted(
     pattern: str, accepted: Mapping[str, Settings], present: Mapping[str, Settings]
 ) -> dict[str, Settings]:
     """Merge the current settings of matching objects into the accepted ones. Only "*" adds a source."""
     merged = dict(accepted)
     for source, settings in present.items():
         if pattern == "*" or source in accepted:
-            kept = {
+            unmatched = {
                 name: old for name, old in accepted.get(source, {}).items() if not fnmatchcase(name, pattern)
             }
-            merged[source] = kept | {
+            merged[source] = unmatched | {
                 name: new for name, new in settings.items() if fnmatchcase(name, pattern)
             }
     return merged
 
 
-def _lines(found: Sequence[Finding], unread: Mapping[str, str], summary: str, *, is_open: bool) -> list[str]:
+def _format_changes(
+    findings: Sequence[Finding], unread: Mapping[str, str], summary: str, *, is_open: bool
+) -> list[str]:
     """Format the changes. ``is_open`` means that some settings have not been accepted."""
     from clusterspec.reports import console
     from clusterspec.reports.digest import Step
 
     style = console.Style.of(sys.stdout, verbose=True)
     # The evidence lists every changed value, so the message is redundant. The advice is printed once.
-    changes = [replace(finding, message="", remediation="") for finding in found]
-    remarks = [*(f"{source} could not be read: {why}" for source, why in unread.items()), summary]
+    changes = [replace(finding, message="", remediation="") for finding in findings]
+    remarks = [*(f"{source} could not be read: {reason}" for source, reason in unread.items()), summary]
     step = Step("To accept all changes", "clusterspec drift --accept") if is_open else Step()
     ending = (line for remark in remarks if remark for line in style.paragraph(remark, "", ""))
     return console.joined((console.of_findings(changes, (), style), [*ending, *style.next_step(step, "")]))

@@ -15,45 +15,49 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "explain",
         "print a scenario, why it matters and what it needs",
-        _explain,
+        _run_explain,
         more="Also explains a finding's rule, a repository check, a fault or a known cause,\n"
         "and lists the scenarios of a category or feature. "
         "Without an ID it lists all scenarios.",
     )
-    what = parser.add_argument("id", nargs="?", metavar="ID", help="a scenario id or rule name, as printed in a report")
-    parsing.offer_scenarios(what)
+    id_argument = parser.add_argument(
+        "id", nargs="?", metavar="ID", help="a scenario id or rule name, as printed in a report"
+    )
+    parsing.offer_scenarios(id_argument)
     parser.add_argument("--steps", action="store_true", help="list the shared steps for your own features")
     parsing.add(parser, "--inventory", help="also print the expected result from this inventory's pins file")
     run.add_suite(parser)
 
 
-def _explain(given: argparse.Namespace) -> Answer:
+def _run_explain(args: argparse.Namespace) -> Answer:
     from clusterspec.cli import rules
     from clusterspec.findings.catalogue import reasons
 
-    if given.id and not given.steps and (answer := rules.explanation(given.id)):
+    if args.id and not args.steps and (answer := rules.explanation(args.id)):
         return answer
     from clusterspec.cli import explanations
     from clusterspec.repository import catalogue
 
-    if given.steps:
+    if args.steps:
         return explanations.steps()
-    file = parsing.inventory_file(given)
+    file = parsing.inventory_file(args)
     if file is not None and not file.is_file():
         raise Failure(f"the inventory {file} does not exist")
-    scenarios = explanations.scenarios(suites.found(given.suite, file))
-    word = (given.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
+    scenarios = explanations.scenarios(suites.found(args.suite, file))
+    name = (args.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
     decisions = [*catalogue.decisions(), *catalogue.OF_A_CHANGE, "unread", "waivers"]
-    if word in decisions and word not in scenarios:
+    if name in decisions and name not in scenarios:
         from clusterspec.cli import decisions_output
 
-        return decisions_output.explanation(word)
-    if word in scenarios:
-        return explanations.scenario(scenarios[word], file)
-    if chosen := [each for each in scenarios.values() if not word or suites.selects(word, each.name)]:
-        return explanations.listed(chosen)
-    others = explanations.others()
-    if word in others:
-        return others[word]()
-    similar = parsing.meant(word, [*scenarios, *others, *decisions, *reasons()])
-    raise Failure(f"no scenario, finding, fault or cause is called {word}{similar}{rules.if_quoted(word)}")
+        return decisions_output.explanation(name)
+    if name in scenarios:
+        return explanations.scenario(scenarios[name], file)
+    if matches := [
+        scenario for scenario in scenarios.values() if not name or suites.selects(name, scenario.name)
+    ]:
+        return explanations.listed(matches)
+    explainers = explanations.others()
+    if name in explainers:
+        return explainers[name]()
+    suggestion = parsing.meant(name, [*scenarios, *explainers, *decisions, *reasons()])
+    raise Failure(f"no scenario, finding, fault or cause is called {name}{suggestion}{rules.if_quoted(name)}")

@@ -46,9 +46,9 @@ class Written:
     @property
     def tags(self) -> list[str]:
         """The tags of the scenario and of its feature, rule and example tables."""
-        found = self.template
-        holders = (found, found.feature, found.rule, *found.examples)
-        return sorted({tag for each in holders if each is not None for tag in each.tags})
+        template = self.template
+        holders = (template, template.feature, template.rule, *template.examples)
+        return sorted({tag for holder in holders if holder is not None for tag in holder.tags})
 
     def tagged(self, prefix: str) -> list[str]:
         """Return the values of the scenario's ``@PREFIX:VALUE`` tags."""
@@ -57,96 +57,109 @@ class Written:
 
 def scenarios(suites: Iterable[Suite]) -> dict[str, Written]:
     """Load all scenarios, keyed by id. Raises ``Failure`` for a file that is not valid Gherkin."""
-    found: dict[str, Written] = {}
+    by_id: dict[str, Written] = {}
     for suite in suites:
         for file in sorted(suite.features.rglob("*.feature")):
             try:
                 feature = FeatureParser(str(file.parent), file.name, feature_files.encoding_of(file)).parse()
             except (exceptions.GherkinParseError, KeyError, UnicodeDecodeError) as error:
                 raise Failure(f"{file} cannot be read as Gherkin: {str(error).splitlines()[0]}") from None
-            place = file.relative_to(suite.features).with_suffix("").as_posix()
-            for each in feature.scenarios.values():
-                for tag in filter(lambda tag: tag.startswith("id:"), each.tags):
-                    found[tag[3:]] = Written(Name(place, tag[3:]), each, file)
-    return found
+            feature_name = file.relative_to(suite.features).with_suffix("").as_posix()
+            for template in feature.scenarios.values():
+                for tag in filter(lambda tag: tag.startswith("id:"), template.tags):
+                    by_id[tag[3:]] = Written(Name(feature_name, tag[3:]), template, file)
+    return by_id
 
 
-def listed(chosen: Sequence[Written]) -> Answer:
+def listed(definitions: Sequence[Written]) -> Answer:
     """List the scenarios, grouped by feature."""
     lines: list[str] = []
-    for number, each in enumerate(chosen):
-        if not number or chosen[number - 1].file != each.file:
-            lines.append(f"{each.name.feature}: {each.template.feature.name}")
-        lines.append(f"  {each.name.id:<40} {each.template.name}")
+    for number, definition in enumerate(definitions):
+        if not number or definitions[number - 1].file != definition.file:
+            lines.append(f"{definition.name.feature}: {definition.template.feature.name}")
+        lines.append(f"  {definition.name.id:<40} {definition.template.name}")
     data = [
-        {"id": each.name.id, "feature": each.name.feature, "title": each.template.name} for each in chosen
+        {"id": definition.name.id, "feature": definition.name.feature, "title": definition.template.name}
+        for definition in definitions
     ]
     return Answer("\n".join(lines), {"scenarios": data})
 
 
-def scenario(written: Written, inventory: Path | None) -> Answer:
+def scenario(definition: Written, inventory: Path | None) -> Answer:
     """Describe a scenario: its steps, its purpose, its prerequisites and the faults that it detects."""
-    found, name = written.template, written.name
-    whys = (found.description, found.rule.description if found.rule else "", found.feature.description)
-    why = [" ".join(each.split()) for each in whys if each and each.strip()]
-    proofs = [each for each in catalogue.discover().values() if _turns(each, name)]
+    template, name = definition.template, definition.name
+    descriptions = (
+        template.description,
+        template.rule.description if template.rule else "",
+        template.feature.description,
+    )
+    paragraphs = [
+        " ".join(description.split()) for description in descriptions if description and description.strip()
+    ]
+    faults = [known_fault for known_fault in catalogue.discover().values() if _must_fail(known_fault, name)]
     facts: dict[str, Sequence[str]] = {
-        "Profiles": [each for each in _PROFILES if each in written.tags],
-        "Needs": written.tagged("needs"),
-        "Capabilities": written.tagged("requires"),
-        "Touches": written.tagged("touches"),
-        "Rights": sorted({one for each in rbac.committed().values() for one in each.get(name.id, ())}),
-        "Faults": [each.slug for each in proofs],
-        "Known causes": sorted({each.cause for each in proofs}),
-        "Baseline": list(_pinned(inventory, name.id)),
+        "Profiles": [profile for profile in _PROFILES if profile in definition.tags],
+        "Needs": definition.tagged("needs"),
+        "Capabilities": definition.tagged("requires"),
+        "Touches": definition.tagged("touches"),
+        "Rights": sorted(
+            {
+                permission
+                for by_scenario in rbac.committed().values()
+                for permission in by_scenario.get(name.id, ())
+            }
+        ),
+        "Faults": [known_fault.slug for known_fault in faults],
+        "Known causes": sorted({known_fault.cause for known_fault in faults}),
+        "Baseline": list(_read_pins(inventory, name.id)),
     }
-    steps = list(_gherkin(found))
-    reasons = (line for each in why for line in Style.of(sys.stdout).paragraph(each))
+    steps = list(_format_gherkin(template))
+    reasons = (line for paragraph in paragraphs for line in Style.of(sys.stdout).paragraph(paragraph))
     parts = [
-        f"{name.id}: {found.name}\n{written.file}:{found.line_number}",
+        f"{name.id}: {template.name}\n{definition.file}:{template.line_number}",
         "\n".join(f"  {line}" for line in steps),
-        "\n".join([f"Why it matters: {found.feature.name}", *reasons]),
-        "\n".join(_pairs({label: ", ".join(values) for label, values in facts.items()})),
+        "\n".join([f"Why it matters: {template.feature.name}", *reasons]),
+        "\n".join(_format_fields({label: ", ".join(values) for label, values in facts.items()})),
     ]
     data = {
         "id": name.id,
-        "title": found.name,
-        "file": written.file,
-        "line": found.line_number,
+        "title": template.name,
+        "file": definition.file,
+        "line": template.line_number,
         "steps": steps,
     }
     keyed = {label.lower().replace(" ", "_"): values for label, values in facts.items()}
-    return Answer("\n\n".join(parts), {**data, "feature": found.feature.name, "why": why, **keyed})
+    return Answer("\n\n".join(parts), {**data, "feature": template.feature.name, "why": paragraphs, **keyed})
 
 
-def _turns(one: fault.Fault, name: Name) -> bool:
+def _must_fail(known_fault: fault.Fault, name: Name) -> bool:
     """Whether a fault must turn the scenario red, or one of its rows."""
-    return any(name.matches(pattern.partition("[")[0]) for pattern in one.must_fail)
+    return any(name.matches(pattern.partition("[")[0]) for pattern in known_fault.must_fail)
 
 
-def _gherkin(found: ScenarioTemplate) -> Iterator[str]:
-    for step in found.steps:
+def _format_gherkin(template: ScenarioTemplate) -> Iterator[str]:
+    for step in template.steps:
         yield f"{step.keyword.strip()} {step.name}"
-        yield from _table(step.datatable.raw() if step.datatable else ())
-    for table in found.examples:
+        yield from _format_table(step.datatable.raw() if step.datatable else ())
+    for table in template.examples:
         yield " ".join(["Examples:", *(f"@{tag}" for tag in sorted(table.tags))])
-        yield from _table([table.example_params, *table.examples])
+        yield from _format_table([table.example_params, *table.examples])
 
 
-def _table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
+def _format_table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
     widths = [max(len(str(cell)) for cell in column) for column in zip(*rows, strict=True)]
     for row in rows:
         yield f"  | {' | '.join(str(cell).ljust(width) for cell, width in zip(row, widths, strict=True))} |"
 
 
-def _pinned(inventory: Path | None, wanted: str) -> Iterator[str]:
+def _read_pins(inventory: Path | None, scenario_id: str) -> Iterator[str]:
     """Yield the scenario's expected results from the inventory's pins file."""
     file = inventory.with_suffix(".pins") if inventory else None
     for line in (
         file.read_text(encoding="utf-8-sig", errors="replace").splitlines() if file and file.is_file() else ()
     ):
-        if line.startswith((f"{wanted}:", f"{wanted}[")):
-            yield line.removeprefix(wanted).removeprefix(": ").strip()
+        if line.startswith((f"{scenario_id}:", f"{scenario_id}[")):
+            yield line.removeprefix(scenario_id).removeprefix(": ").strip()
 
 
 def steps() -> Answer:
@@ -154,17 +167,20 @@ def steps() -> Answer:
     from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
 
     modules = (any_object, any_website, sentences, restores)
-    values = (each for module in modules for each in vars(module).values())
+    values = (member for module in modules for member in vars(module).values())
     lines = (
         line.strip()
-        for each in values
-        if inspect.isfunction(each) and inspect.getmodule(each) in modules
-        for line in (each.__doc__ or "").splitlines()
+        for member in values
+        if inspect.isfunction(member) and inspect.getmodule(member) in modules
+        for line in (member.__doc__ or "").splitlines()
     )
     examples = [line.removesuffix(".") for line in lines if line.startswith(("Given ", "When ", "Then "))]
     notes = (
         "Every Then step, except in a restore test, may end in `within 30 seconds` or `within 5 minutes`.",
-        f"Before that, a step about a URL, hostname or certificate may add `from` and one of: {', '.join(sentences.PLACES)}.",
+        (
+            "Before that, a step about a URL, hostname or certificate may add `from` and one of: "
+            f"{', '.join(sentences.PLACES)}."
+        ),
         "In quotation marks, {KEY} is replaced with an inventory value: {cluster.domain}, {extra.wiki.host}.",
     )
     return Answer("\n".join([*examples, "", *notes]), {"examples": examples, "notes": notes})
@@ -173,28 +189,37 @@ def steps() -> Answer:
 def others() -> dict[str, Callable[[], Answer]]:
     """Map the name of each fault and known cause to a function that explains it."""
     return {
-        **{slug: partial(_cause, each) for slug, each in causes.discover().items()},
-        **{slug: partial(_fault, each) for slug, each in catalogue.discover().items()},
+        **{slug: partial(_explain_cause, issue) for slug, issue in causes.discover().items()},
+        **{slug: partial(_explain_fault, known_fault) for slug, known_fault in catalogue.discover().items()},
     }
 
 
-def _fault(one: fault.Fault) -> Answer:
-    said = {"Effect": one.says, "Cause": one.cause, "Must fail": ", ".join(one.must_fail)}
-    data = {"fault": one.slug, "effect": one.says, "cause": one.cause, "must_fail": one.must_fail}
-    return Answer("\n".join([f"{one.slug}: a fault", *_pairs(said)]), data)
-
-
-def _cause(one: KnownIssue) -> Answer:
-    said = {
-        "Rule": format_reason(one.slug),
-        "Symptom": one.symptom,
-        "Cause": one.format_message(),
-        "Cure": one.remediation,
-        "Reproduce": one.reproduce,
+def _explain_fault(known_fault: fault.Fault) -> Answer:
+    fields = {
+        "Effect": known_fault.says,
+        "Cause": known_fault.cause,
+        "Must fail": ", ".join(known_fault.must_fail),
     }
-    data = {"slug": one.slug, **{label.lower(): text for label, text in said.items()}}
-    return Answer("\n".join([f"{one.slug}: a known cause", *_pairs(said)]), data)
+    data = {
+        "fault": known_fault.slug,
+        "effect": known_fault.says,
+        "cause": known_fault.cause,
+        "must_fail": known_fault.must_fail,
+    }
+    return Answer("\n".join([f"{known_fault.slug}: a fault", *_format_fields(fields)]), data)
 
 
-def _pairs(said: Mapping[str, str]) -> Iterator[str]:
-    return Style.of(sys.stdout).fields(said)
+def _explain_cause(issue: KnownIssue) -> Answer:
+    fields = {
+        "Rule": format_reason(issue.slug),
+        "Symptom": issue.symptom,
+        "Cause": issue.format_message(),
+        "Cure": issue.remediation,
+        "Reproduce": issue.reproduce,
+    }
+    data = {"slug": issue.slug, **{label.lower(): text for label, text in fields.items()}}
+    return Answer("\n".join([f"{issue.slug}: a known cause", *_format_fields(fields)]), data)
+
+
+def _format_fields(fields: Mapping[str, str]) -> Iterator[str]:
+    return Style.of(sys.stdout).fields(fields)

@@ -12,60 +12,64 @@ from clusterspec.cli.output import Answer, Failure, Status
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser, below = parsing.group(
+    parser, subcommands = parsing.group(
         commands, "faults", "list the injectable faults, or revert faults left behind by a killed run"
     )
     parser.epilog = "To inject one: clusterspec lab run --fault NAME"
-    parsing.command(below, "list", "list the faults, and the scenarios that fail with each", listed)
-    reverting = parsing.command(
-        below,
+    parsing.command(subcommands, "list", "list the faults, and the scenarios that fail with each", listed)
+    revert_parser = parsing.command(
+        subcommands,
         "revert",
         "revert the faults left behind by a killed run",
         revert,
         *("--kubeconfig", "--context"),
         aliases=["mend"],
     )
-    parsing.add(reverting, "--inventory", help=f"the cluster's inventory (default: {suites.INVENTORY}, or else the lab)")
+    parsing.add(
+        revert_parser,
+        "--inventory",
+        help=f"the cluster's inventory (default: {suites.INVENTORY}, or else the lab)",
+    )
 
 
-def listed(_given: argparse.Namespace) -> Answer:
+def listed(_args: argparse.Namespace) -> Answer:
     """List all faults and the scenarios that must detect them."""
     from clusterspec.faults.catalogue import discover
 
     faults = discover().values()
     lines = [
         line
-        for one in faults
-        for line in (f"{one.slug}: {one.says}", *(f"    {each}" for each in one.must_fail))
+        for fault in faults
+        for line in (f"{fault.slug}: {fault.says}", *(f"    {scenario}" for scenario in fault.must_fail))
     ]
     data = [
-        {"name": one.slug, "effect": one.says, "cause": one.cause, "must_fail": one.must_fail}
-        for one in faults
+        {"name": fault.slug, "effect": fault.says, "cause": fault.cause, "must_fail": fault.must_fail}
+        for fault in faults
     ]
     return Answer("\n".join(lines), {"faults": data})
 
 
-def revert(given: argparse.Namespace) -> Answer:
+def revert(args: argparse.Namespace) -> Answer:
     """Revert the faults recorded in the cluster's fault journal."""
     from clusterspec.cli import cluster
     from clusterspec.faults.injection import CannotInject, journal_of, revert_leftovers
     from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.provider import Options, provider_for
 
-    inventory = cluster.described(given, parsing.inventory_file(given) or paths.LAB_INVENTORY)
+    inventory = cluster.described(args, parsing.inventory_file(args) or paths.LAB_INVENTORY)
     target = provider_for(inventory, Options()).attach()
     try:
         with trust_ca(inventory.cluster.ca_file):
-            reverted = revert_leftovers(target, journal_of(target), progress=_tell)
+            reverted = revert_leftovers(target, journal_of(target), progress=_print_progress)
     except CannotInject as problem:
         raise Failure(str(problem), Status.RED) from problem
-    word = getattr(given, "done", "reverted")
+    verb = getattr(args, "done", "reverted")
     return Answer(
-        f"{word}: {', '.join(reverted)}" if reverted else "no fault was left", {"reverted": reverted}
+        f"{verb}: {', '.join(reverted)}" if reverted else "no fault was left", {"reverted": reverted}
     )
 
 
-def _tell(expected: str, observed: object, elapsed: float, within: float) -> None:
+def _print_progress(expected: str, observed: object, elapsed: float, within: float) -> None:
     from clusterspec.probes.describe import describe
 
     print(

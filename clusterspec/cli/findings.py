@@ -18,16 +18,18 @@ from clusterspec.reports.publish import PAGE
 from clusterspec.text import sentence
 
 
-def answer(ended: Ended, folder: Path, found: Survey, given: argparse.Namespace | None = None) -> Answer:
+def answer(
+    session_result: Ended, folder: Path, discovered: Survey, args: argparse.Namespace | None = None
+) -> Answer:
     """Load the run saved in ``folder`` and format it as the command-line options request."""
     run = store.load(folder)
-    run = replace(run, notes=(*run.notes, *map(sentence, found.notes)))
+    run = replace(run, notes=(*run.notes, *map(sentence, discovered.notes)))
     steps = (step for scenario in run.scenarios for step in scenario.steps)
-    recorded = [observation.fact for step in steps for observation in step.observations]
-    more = {
-        "changes": ended.results.get("changes"),
-        "namespace": found.namespace or None,
-        "remarks": found.notes,
-        "unavailable": [asdict(workload) for workload in facts.facts(recorded, Unhealthy)],
+    recorded_facts = [observation.fact for step in steps for observation in step.observations]
+    extra_keys = {
+        "changes": session_result.results.get("changes"),
+        "namespace": discovered.namespace or None,
+        "remarks": discovered.notes,
+        "unavailable": [asdict(workload) for workload in facts.facts(recorded_facts, Unhealthy)],
     }
-    return check_result.answer(given, run, judge(run), more, folder / PAGE)
+    return check_result.answer(args, run, judge(run), extra_keys, folder / PAGE)

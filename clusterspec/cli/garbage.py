@@ -10,9 +10,9 @@ from collections.abc import Generator
 @contextlib.contextmanager
 def rarely_collected() -> Generator[None]:
     """Raise the collection threshold, because nearly everything that is read stays in use until exit."""
-    before = gc.get_threshold()
+    previous_threshold = gc.get_threshold()
     gc.set_threshold(1_000_000)
     try:
         yield
     finally:
-        gc.set_threshold(*before)
+        gc.set_threshold(*previous_threshold)

@@ -35,13 +35,18 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "init",
         "generate an inventory from the running cluster, and a starter suite for your own scenarios",
-        _init,
+        _run_init,
         *("--kubeconfig", "--context"),
         more="Changes nothing in the cluster, reads no Secret values, and overwrites no file.\n"
         "An existing small inventory is completed; its values and comments are kept.",
     )
     parser.add_argument(
-        "folder", nargs="?", type=parsing.path, default=Path(), metavar="FOLDER", help="where to write (default: .)"
+        "folder",
+        nargs="?",
+        type=parsing.path,
+        default=Path(),
+        metavar="FOLDER",
+        help="where to write (default: .)",
     )
     parsing.add(parser, "--inventory", help=f"the inventory to write (default: FOLDER/{suites.INVENTORY})")
     parser.add_argument("--print", action="store_true", help="only print the inventory")
@@ -51,15 +56,21 @@ def add(commands: parsing.Commands) -> None:
 def add_sources(parser: argparse.ArgumentParser) -> None:
     """Add the options that give discovery additional sources."""
     parser.add_argument(
-        "--repository", type=parsing.path, metavar="FOLDER", help="the Git checkout of the cluster's manifests"
+        "--repository",
+        type=parsing.path,
+        metavar="FOLDER",
+        help="the Git checkout of the cluster's manifests",
     )
     parser.add_argument(
-        "--talosconfig", type=parsing.path, metavar="FILE", help="also discover settings through the Talos API"
+        "--talosconfig",
+        type=parsing.path,
+        metavar="FILE",
+        help="also discover settings through the Talos API",
     )
     parser.add_argument("--ssh", default="", metavar="USER@HOST", help="the VPS in front of the cluster")
 
 
-def drafted(given: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
+def drafted(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
     """Draft the inventory that will be written to ``file``. Raises ``Problem`` and ``CannotObserve``."""
     from clusterspec.discovery.draft import Sources, draft
     from clusterspec.inventory import VantageSpec
@@ -68,16 +79,18 @@ def drafted(given: argparse.Namespace, file: Path, kubeconfig_path: Path | None 
     from clusterspec.provisioning import kubeconfig, vantages
 
     repository, talosconfig, ssh = (
-        getattr(given, name, None) for name in ("repository", "talosconfig", "ssh")
+        getattr(args, name, None) for name in ("repository", "talosconfig", "ssh")
     )
     if repository and not repository.is_dir():
         raise Problem(f"{repository} is not a folder", "pass the checkout with --repository")
     if talosconfig and not talosconfig.is_file():
-        raise Problem(f"the talosconfig {talosconfig} does not exist", "pass an existing file with --talosconfig")
+        raise Problem(
+            f"the talosconfig {talosconfig} does not exist", "pass an existing file with --talosconfig"
+        )
     user, _, host = (ssh or "").rpartition("@")
     vps = vantages.opened("vps", VantageSpec(kind="ssh", host=host, user=user or None)) if host else None
     sources = Sources(
-        kubeconfig=kubeconfig_path or kubeconfig.find(given.kubeconfig, given.context).path,
+        kubeconfig=kubeconfig_path or kubeconfig.find(args.kubeconfig, args.context).path,
         workstation=LocalVantage(vantages.SPOKEN["workstation"]),
         path=file,
         repository=repository,
@@ -88,23 +101,25 @@ def drafted(given: argparse.Namespace, file: Path, kubeconfig_path: Path | None 
     return draft(sources)
 
 
-def remarks(made: Draft) -> list[str]:
+def remarks(draft: Draft) -> list[str]:
     """List the parts of a draft that the user must review or complete."""
     return [
-        f"{made.found} keys found, of which {made.guessed} are guesses or ties: look for “check this”",
+        f"{draft.found} keys found, of which {draft.guessed} are guesses or ties: look for “check this”",
         *(
-            [f"unreachable from this machine, so their scenarios are unsupported: {', '.join(made.out_of_reach)}"]
-            if made.out_of_reach
+            [
+                f"unreachable from this machine, so their scenarios are unsupported: {', '.join(draft.out_of_reach)}"
+            ]
+            if draft.out_of_reach
             else []
         ),
-        *(f"only partly discovered, so commented out: [{section}]" for section in made.incomplete),
-        *(f"seen, but not supported: {each}" for each in made.unsupported),
-        *(f"did not answer: {note}" for note in made.notes),
-        *(f"missing: {each}" for each in made.missing),
+        *(f"only partly discovered, so commented out: [{section}]" for section in draft.incomplete),
+        *(f"seen, but not supported: {product}" for product in draft.unsupported),
+        *(f"did not answer: {note}" for note in draft.notes),
+        *(f"missing: {key}" for key in draft.missing),
     ]
 
 
-def _best_addition(made: Draft, file: Path) -> list[str]:
+def _suggest_addition(draft: Draft, file: Path) -> list[str]:
     import tomllib
 
     from clusterspec import text
@@ -112,47 +127,49 @@ def _best_addition(made: Draft, file: Path) -> list[str]:
     from clusterspec.preflight import additions
 
     if (
-        made.missing
-        or (found := additions.best(checked(tomllib.loads(made.text), file, destroyed=True))) is None
+        draft.missing
+        or (addition := additions.best(checked(tomllib.loads(draft.text), file, destroyed=True))) is None
     ):
         return []
-    reason, number = found
+    reason, number = addition
     return [f"the most useful addition would enable up to {text.counted(number, 'scenario')}: {reason}"]
 
 
-def _init(given: argparse.Namespace) -> Answer:
-    folder: Path = given.folder
-    file: Path = given.inventory or folder / suites.INVENTORY
-    if given.print:
-        made = drafted(given, file)
-        print("\n".join([*remarks(made), *_best_addition(made, file)]), file=sys.stderr)
-        return Answer(made.text, {"inventory": made.text, "missing": made.missing}, _status(made))
-    contents = _suite(folder)
+def _run_init(args: argparse.Namespace) -> Answer:
+    folder: Path = args.folder
+    file: Path = args.inventory or folder / suites.INVENTORY
+    if args.print:
+        draft = drafted(args, file)
+        print("\n".join([*remarks(draft), *_suggest_addition(draft, file)]), file=sys.stderr)
+        return Answer(
+            draft.text, {"inventory": draft.text, "missing": draft.missing}, _get_exit_status(draft)
+        )
+    contents = _load_suite_templates(folder)
     existing, errors = _load_existing(file)
-    made, conflicts = _complete(given, existing, file) if existing else (None, [])
-    updated = [file] if made else []
-    made = made if _exists(file) else drafted(given, file)
-    contents = {file: made.text if made else "", **contents}
-    written = [place for place, text in contents.items() if _create(place, text)]
+    draft, conflicts = _complete_inventory(args, existing, file) if existing else (None, [])
+    updated = [file] if draft else []
+    draft = draft if _exists(file) else drafted(args, file)
+    contents = {file: draft.text if draft else "", **contents}
+    written = [path for path, text in contents.items() if _create_file(path, text)]
     if existing and _ignore_credentials(existing, folder) and folder / _GITIGNORE not in written:
         updated.append(folder / _GITIGNORE)
-    kept = [place for place in contents if place not in {*written, *updated}]
+    kept = [path for path in contents if path not in {*written, *updated}]
     verbs = dict.fromkeys(written, "wrote") | dict.fromkeys(updated, "completed")
-    lines = [f"{verbs.get(place, 'kept ')}  {place}" for place in contents]
+    lines = [f"{verbs.get(path, 'kept ')}  {path}" for path in contents]
     lines += [f"not added, because it conflicts with your settings: {key}" for key in conflicts]
-    lines += [*remarks(made), *_best_addition(made, file)] if made else []
-    named = [] if file == Path(suites.INVENTORY) else [f"--inventory={file}"]
-    named += [] if suites.beside(file) == folder.absolute() else [f"--suite={folder}"]
+    lines += [*remarks(draft), *_suggest_addition(draft, file)] if draft else []
+    run_options = [] if file == Path(suites.INVENTORY) else [f"--inventory={file}"]
+    run_options += [] if suites.beside(file) == folder.absolute() else [f"--suite={folder}"]
     if not suites.is_own(folder):
         lines.append(f'to do: add pytest_plugins = ["{suites.PLUGIN}"] to {folder / "conftest.py"}')
     if errors:
         lines.append(f"{errors}\nto do: fix {file} and run this command again")
     else:
-        lines.append(f"next: {shlex.join(['clusterspec', 'run', *named, '--profile', 'readonly'])}")
+        lines.append(f"next: {shlex.join(['clusterspec', 'run', *run_options, '--profile', 'readonly'])}")
     data: dict[str, object] = {"written": written, "completed": updated, "kept": kept}
-    data |= {"missing": made.missing if made else (), "inventory_errors": errors}
-    data["unsupported"] = made.unsupported if made else ()
-    return Answer("\n".join(lines), data, _status(made))
+    data |= {"missing": draft.missing if draft else (), "inventory_errors": errors}
+    data["unsupported"] = draft.unsupported if draft else ()
+    return Answer("\n".join(lines), data, _get_exit_status(draft))
 
 
 def _load_existing(file: Path) -> tuple[Inventory | None, str]:
@@ -166,7 +183,9 @@ def _load_existing(file: Path) -> tuple[Inventory | None, str]:
         return None, str(errors)
 
 
-def _complete(given: argparse.Namespace, existing: Inventory, file: Path) -> tuple[Draft | None, list[str]]:
+def _complete_inventory(
+    args: argparse.Namespace, existing: Inventory, file: Path
+) -> tuple[Draft | None, list[str]]:
     """Complete a small inventory in place. Return the result, if it changed, and the conflicting keys."""
     import tomllib
 
@@ -177,14 +196,14 @@ def _complete(given: argparse.Namespace, existing: Inventory, file: Path) -> tup
     if not completion.is_incomplete(existing):
         return None, []
     cluster = existing.cluster
-    source = access(directed(existing, given.kubeconfig, given.context))
-    other_file = given.kubeconfig and cluster.kubeconfig
+    source = access(directed(existing, args.kubeconfig, args.context))
+    other_file = args.kubeconfig and cluster.kubeconfig
     if cluster.context not in {None, source.context} or (
         other_file and access(directed(existing, context=source.context)).destination != source.destination
     ):
         raise Failure(f"{file} names another cluster than --kubeconfig or --context", Status.REFUSED)
     with trust_ca(cluster.ca_file):
-        draft = drafted(given, file, source.path)
+        draft = drafted(args, file, source.path)
     if cluster.identity not in {None, tomllib.loads(draft.text)["cluster"].get("identity")}:
         raise Failure(
             f"the context {source.context} does not match cluster.identity in {file}", Status.REFUSED
@@ -204,44 +223,44 @@ def _ignore_credentials(inventory: Inventory, folder: Path) -> bool:
     names = sorted(file.relative_to(root).as_posix() for file in files if file.is_relative_to(root))
     content = gitignore.read_bytes() if names else b""
     patterns = (re.sub(r"[][*?\\]", r"\\\g<0>", name).encode() for name in names)
-    listed = {line.lstrip(b"!/") for line in content.splitlines()}
-    if missing := b"".join(b"/%s\n" % pattern for pattern in patterns if pattern not in listed):
+    existing_patterns = {line.lstrip(b"!/") for line in content.splitlines()}
+    if missing := b"".join(b"/%s\n" % pattern for pattern in patterns if pattern not in existing_patterns):
         with gitignore.open("ab") as opened:
             opened.write(missing if content.endswith(b"\n") else b"\n" + missing)
     return bool(missing)
 
 
-def _status(made: Draft | None) -> Status:
-    return Status.RED if made and made.missing else Status.OK
+def _get_exit_status(draft: Draft | None) -> Status:
+    return Status.RED if draft and draft.missing else Status.OK
 
 
-def _suite(folder: Path) -> dict[Path, str]:
+def _load_suite_templates(folder: Path) -> dict[Path, str]:
     """Return the contents of a new suite's files by path. Raises ``Failure`` before anything is written."""
     if suites.is_checkout(folder):
         raise Failure(
             "this is the checkout of clusterspec itself\n  to do: name a folder: clusterspec init FOLDER"
         )
-    for place in (folder, folder / suites.FEATURES, folder / suites.STEPS):
-        if _exists(place) and not place.is_dir():
-            raise Failure(f"{place} is not a folder")
+    for path in (folder, folder / suites.FEATURES, folder / suites.STEPS):
+        if _exists(path) and not path.is_dir():
+            raise Failure(f"{path} is not a folder")
     # Do not recreate an example that the user deleted.
-    begun = any((folder / suites.FEATURES).rglob("*.feature"))
+    has_features = any((folder / suites.FEATURES).rglob("*.feature"))
     return {
         folder / name: (TEMPLATES / template).read_text(encoding="utf-8")
         for name, template in FILES.items()
-        if not (begun and "example" in name and not (folder / name).exists())
+        if not (has_features and "example" in name and not (folder / name).exists())
     }
 
 
-def _exists(place: Path) -> bool:
-    return place.exists() or place.is_symlink()
+def _exists(path: Path) -> bool:
+    return path.exists() or path.is_symlink()
 
 
-def _create(place: Path, text: str) -> bool:
+def _create_file(path: Path, text: str) -> bool:
     """Write a file unless it exists; return whether it was written."""
-    if _exists(place):
+    if _exists(path):
         return False
-    place.parent.mkdir(parents=True, exist_ok=True)
-    with place.open("x", encoding="utf-8") as file:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with path.open("x", encoding="utf-8") as file:
         file.write(text)
     return True

@@ -8,7 +8,7 @@ from clusterspec import extras
 from clusterspec.cli import parsing
 from clusterspec.cli.output import Answer, Failure
 
-_MORE = """\
+_HELP_DETAILS = """\
 To upgrade a Go module: change it in pins.toml and in the go.mod of its folder, put the hash of the new
 version into go.sum, run `go list -mod=mod -deps tool` in the folder that --source lays out, put the sha256 of go.sum
 into pins.toml, and build. If Go had to upgrade other modules, go.sum gains thousands of lines: keep only those of the
@@ -18,8 +18,8 @@ Set CLUSTERSPEC_CACHE to change the location of the cache."""
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    about = "build the programs and images of the lab; list, save or restore them"
-    parser = parsing.command(commands, "cache", about, _cache, more=_MORE)
+    help_text = "build the programs and images of the lab; list, save or restore them"
+    parser = parsing.command(commands, "cache", help_text, _run_cache, more=_HELP_DETAILS)
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--list", action="store_true", help="list the artifacts without building them")
     choice.add_argument("--only", metavar="NAME", help="build or download the programs of one artifact")
@@ -31,30 +31,30 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument("--sha256", metavar="HASH", help="with --restore: the hash that the file must have")
 
 
-def _cache(given: argparse.Namespace) -> Answer:
-    if given.sha256 is not None and not given.restore:
+def _run_cache(args: argparse.Namespace) -> Answer:
+    if args.sha256 is not None and not args.restore:
         raise Failure("--sha256 requires --restore")
     extras.require("lab")
     from clusterspec.provisioning.lab.artifacts import build, watching
 
-    if given.list:
+    if args.list:
         rows = build.status()
-        listed = [
+        artifacts = [
             {"name": row.name, "version": row.version, "cached": row.cached, "folder": row.entry}
             for row in rows
         ]
-        return Answer("\n".join(map(str, rows)), {"artifacts": listed})
-    if given.save:
-        sha256 = build.save(given.save)
-        return Answer(f"{sha256}  {given.save}", {"file": given.save, "sha256": sha256})
-    if given.restore:
-        names = build.restore(given.restore, given.sha256)
+        return Answer("\n".join(map(str, rows)), {"artifacts": artifacts})
+    if args.save:
+        sha256 = build.save(args.save)
+        return Answer(f"{sha256}  {args.save}", {"file": args.save, "sha256": sha256})
+    if args.restore:
+        names = build.restore(args.restore, args.sha256)
         return Answer(f"restored: {', '.join(names)}", {"restored": names})
-    if given.source:
-        folder = build.laid_out(given.source)
-    elif given.only:
-        with watching.shown(given.only) as progress:
-            folder = build.only(given.only, progress)
+    if args.source:
+        folder = build.laid_out(args.source)
+    elif args.only:
+        with watching.shown(args.only) as progress:
+            folder = build.only(args.only, progress)
     else:
         with watching.shown() as progress:
             folder = build.ensure(progress).bin

@@ -12,12 +12,14 @@ from clusterspec.cli.output import Answer, Failure, Status
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    about = "remove every lab on this machine, including persistent state (layer 00) and the cache"
-    parser = parsing.command(commands, "purge", about, _purge)
-    parser.add_argument("--yes", action="store_true", help="confirm the removal; by default, only list what would be removed")
+    help_text = "remove every lab on this machine, including persistent state (layer 00) and the cache"
+    parser = parsing.command(commands, "purge", help_text, _run_purge)
+    parser.add_argument(
+        "--yes", action="store_true", help="confirm the removal; by default, only list what would be removed"
+    )
 
 
-def _purge(given: argparse.Namespace) -> Answer:
+def _run_purge(args: argparse.Namespace) -> Answer:
     if sys.platform != "linux" or os.geteuid() != 0:
         raise Failure("removing labs requires root on Linux\n  to do: run the command as root")
     from clusterspec.provisioning.lab import purge, sweep
@@ -25,14 +27,14 @@ def _purge(given: argparse.Namespace) -> Answer:
 
     labs, folders, kept = sweep.labs(), purge.doomed(), purge.kept()
     names = clean(listed([entry.name for entry in kept]))
-    rest = f"\nkept in {kept[0].parent}, which is not only a cache: {names}" if kept else ""
+    kept_note = f"\nkept in {kept[0].parent}, which is not only a cache: {names}" if kept else ""
     lines = "".join(f"\n  {name}" for name in (*(f"the lab {lab}" for lab in labs), *folders))
     data = {"labs": labs, "folders": folders, "kept": kept}
     if not lines:
-        return Answer(f"this machine has no lab and no cache{rest}", data)
-    if not given.yes:
+        return Answer(f"this machine has no lab and no cache{kept_note}", data)
+    if not args.yes:
         return Answer(
-            f"this would remove:{lines}{rest}\nto do: run it again with --yes", data, Status.REFUSED
+            f"this would remove:{lines}{kept_note}\nto do: run it again with --yes", data, Status.REFUSED
         )
     purge.purge()
-    return Answer(f"removed:{lines}{rest}", data)
+    return Answer(f"removed:{lines}{kept_note}", data)

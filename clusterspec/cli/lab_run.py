@@ -15,15 +15,15 @@ from clusterspec.cli.output import Answer, Status
 USUAL = "not disruptive and not destroys and not thorough"
 """The default marker expression: scenarios that test a single build within minutes."""
 _WORKERS = "auto"
-_MORE = """\
+_HELP_DETAILS = """\
 By default, runs the conformance scenarios and the bootstrap scenarios that do not destroy the lab.
 `--profile all` adds destroying and rebuilding the lab, the testssl.sh scan and the disruptive scenarios."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    about = "install missing dependencies, build the lab from scratch, test it, and write the report"
-    parser = parsing.command(commands, "run", about, _run, "--run-dir", more=_MORE)
+    help_text = "install missing dependencies, build the lab from scratch, test it, and write the report"
+    parser = parsing.command(commands, "run", help_text, _run_lab, "--run-dir", more=_HELP_DETAILS)
     add_inventory(parser)
     run.add_selection(parser, "all")
     parser.set_defaults(workers=_WORKERS)
@@ -33,26 +33,26 @@ def add(commands: parsing.Commands) -> None:
 def add_inventory(parser: argparse.ArgumentParser) -> None:
     """Add the options that select the lab."""
     parsing.add(parser, "--inventory", default=paths.LAB_INVENTORY, help="use a different lab inventory")
-    about = "a variant of the lab, such as `owner`; may be repeated"
-    parser.add_argument("--variant", action="append", default=[], metavar="NAME", help=about)
+    help_text = "a variant of the lab, such as `owner`; may be repeated"
+    parser.add_argument("--variant", action="append", default=[], metavar="NAME", help=help_text)
 
 
-def inventory_of(given: argparse.Namespace) -> Path:
+def inventory_of(args: argparse.Namespace) -> Path:
     """Return the inventory file that ``--inventory`` and ``--variant`` select."""
-    if not getattr(given, "variant", None):
-        return given.inventory
+    if not getattr(args, "variant", None):
+        return args.inventory
     from clusterspec.provisioning.lab.variants import composition
 
-    return composition.inventory(given.variant, given.inventory)
+    return composition.inventory(args.variant, args.inventory)
 
 
-def selection(given: argparse.Namespace) -> list[str]:
+def selection(args: argparse.Namespace) -> list[str]:
     """Return the pytest options that select the scenarios."""
-    usual = not (given.profile or given.marks or given.scenarios)
-    return [*(["-m", USUAL] if usual else []), *run.selection(given), *(["--keep"] if given.keep else [])]
+    is_default = not (args.profile or args.marks or args.scenarios)
+    return [*(["-m", USUAL] if is_default else []), *run.selection(args), *(["--keep"] if args.keep else [])]
 
 
-def _run(given: argparse.Namespace) -> Answer | Status:
+def _run_lab(args: argparse.Namespace) -> Answer | Status:
     extras.require("lab")
     from clusterspec.cli import session
     from clusterspec.inventory import load
@@ -60,10 +60,10 @@ def _run(given: argparse.Namespace) -> Answer | Status:
     from clusterspec.provisioning.lab import fixed, variants
     from clusterspec.provisioning.lab.artifacts import build
 
-    given.inventory = inventory_of(given)
-    inventory = load(given.inventory)
+    args.inventory = inventory_of(args)
+    inventory = load(args.inventory)
     if inventory.cluster.provider != "lab":
-        raise Problem(f"{given.inventory} does not describe a lab", "run it with `clusterspec run`")
+        raise Problem(f"{args.inventory} does not describe a lab", "run it with `clusterspec run`")
     fixed.check(inventory)
     # setup.sh checks this machine before installing anything, and prints its own errors.
     level = "minimal" if variants.find_subset(inventory.cluster.variants) else "lab"
@@ -73,5 +73,5 @@ def _run(given: argparse.Namespace) -> Answer | Status:
     # Scenarios use kubectl, which this machine need not have. The bootstrap builds what the cache lacks.
     programs = build.programs(inventory.cluster.kubernetes_version, inventory.cluster.variants)
     os.environ["PATH"] += f"{os.pathsep}{programs}"
-    ended = session.run(["--no-header", *session.options_of(given), *selection(given)])
-    return ended.short_answer if given.short else ended.answer
+    session_result = session.run(["--no-header", *session.options_of(args), *selection(args)])
+    return session_result.short_answer if args.short else session_result.answer

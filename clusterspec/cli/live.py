@@ -19,28 +19,30 @@ from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.provisioning import kubeconfig
 
 
-def answer(given: argparse.Namespace, owner: Owner) -> Answer:
+def answer(args: argparse.Namespace, owner: Owner) -> Answer:
     """Check the objects of the kubeconfig's cluster and write the report."""
-    with checking.prepared(given, owner.ca_file) as (redactor, roots):
-        access = kubeconfig.find(given.kubeconfig, given.context)
-        with _progress(f"checking {access.cluster_name}"):
-            check = checking.Check(given, owner, access, redactor, roots)
+    with checking.prepared(args, owner.ca_file) as (redactor, ca_bundle):
+        access = kubeconfig.find(args.kubeconfig, args.context)
+        with _show_progress(f"checking {access.cluster_name}"):
+            check = checking.Check(args, owner, access, redactor, ca_bundle)
             version = check.version()
             # Alert sources are discovered from pod arguments, which a snapshot does not keep.
-            snapshot, fingerprint = check.take(partial(ListCache, only=("pods",)) if given.network else None)
-            asked = (*check.websites(snapshot), check.alerts(snapshot)) if given.network else ()
-    recorded = check.record(snapshot, fingerprint, asked, version=version)
-    more = {
+            snapshot, fingerprint = check.take(partial(ListCache, only=("pods",)) if args.network else None)
+            network_scenarios = (*check.websites(snapshot), check.alerts(snapshot)) if args.network else ()
+    recorded = check.record(snapshot, fingerprint, network_scenarios, version=version)
+    extra_keys = {
         "namespace": check.namespace or None,
         "remarks": check.remarks,
-        "settings": check_settings.of(given, check, snapshot, version),
-        "unavailable": _unavailable(given, snapshot),
+        "settings": check_settings.of(args, check, snapshot, version),
+        "unavailable": _list_unavailable_workloads(args, snapshot),
     }
-    return check_result.answer(given, recorded.run, recorded.judged, more, recorded.page)
+    return check_result.answer(args, recorded.run, recorded.judged, extra_keys, recorded.page)
 
 
-def _unavailable(given: argparse.Namespace, snapshot: health.Snapshot) -> list[dict[str, object]]:
-    if given.output != "json" or given.short:
+def _list_unavailable_workloads(
+    args: argparse.Namespace, snapshot: health.Snapshot
+) -> list[dict[str, object]]:
+    if args.output != "json" or args.short:
         return []
     from clusterspec.health.scenarios.facts import availability
 
@@ -48,10 +50,10 @@ def _unavailable(given: argparse.Namespace, snapshot: health.Snapshot) -> list[d
 
 
 @contextlib.contextmanager
-def _progress(what: str) -> Generator[None]:
+def _show_progress(description: str) -> Generator[None]:
     """Show a temporary spinner with the elapsed time on a terminal; otherwise print one line."""
     if not sys.stderr.isatty():
-        print(what, file=sys.stderr)
+        print(description, file=sys.stderr)
         yield
         return
     from rich.console import Console
@@ -60,28 +62,28 @@ def _progress(what: str) -> Generator[None]:
     columns = SpinnerColumn(), TextColumn("{task.description}", markup=False), TimeElapsedColumn()
     console = Console(stderr=True)
     with Progress(*columns, console=console, transient=True, redirect_stdout=False) as progress:
-        progress.add_task(what, total=None)
+        progress.add_task(description, total=None)
         yield
 
 
-def with_network(given: argparse.Namespace, owner: Owner) -> Answer:
+def with_network(args: argparse.Namespace, owner: Owner) -> Answer:
     """Check hosts and alerts, discover an inventory, and run all read-only scenarios that apply.
 
     These steps share a cache, so each resource kind is listed only once.
     """
     from clusterspec.cli import drafted, findings
 
-    access = kubeconfig.find(given.kubeconfig, given.context)
+    access = kubeconfig.find(args.kubeconfig, args.context)
     with (
-        checking.prepared(given, owner.ca_file) as (redactor, roots),
+        checking.prepared(args, owner.ca_file) as (redactor, ca_bundle),
         tempfile.TemporaryDirectory(prefix="clusterspec-check-") as folder,
-        _progress(f"checking {access.cluster_name}"),
+        _show_progress(f"checking {access.cluster_name}"),
     ):
-        check = checking.Check(given, owner, access, redactor, roots)
+        check = checking.Check(args, owner, access, redactor, ca_bundle)
         snapshot, fingerprint = check.take(ListCache)
-        asked = (*check.websites(snapshot), check.alerts(snapshot))
-        handover = drafted.handover(check, snapshot, fingerprint, asked)
+        network_scenarios = (*check.websites(snapshot), check.alerts(snapshot))
+        handover = drafted.handover(check, snapshot, fingerprint, network_scenarios)
         draft = drafted.Drafted.of(check, Path(folder))
         selection = ("-m", "health") if draft.found.namespace else ("-m", "readonly", "--without-refresh")
-        ended = drafted.run_quietly([*selection, *draft.options(given)], [handover])
-    return findings.answer(ended, ended.folder or check.out, draft.found, given)
+        session_result = drafted.run_quietly([*selection, *draft.options(args)], [handover])
+    return findings.answer(session_result, session_result.folder or check.out, draft.found, args)

@@ -11,7 +11,7 @@ from clusterspec.cli.output import Answer, Failure
 from clusterspec.suites import INVENTORY
 
 _SKILL = paths.DEPLOY / "skills/clusterspec/SKILL.md"
-_MORE = """\
+_HELP_DETAILS = """\
 The agent starts this server and talks to it over standard input and output. The tools are check, verify, backups,
 next_node and explain. They only read the cluster, and write only to the folder of saved runs.
 The kubeconfig context is fixed when the server starts; no tool can select another cluster."""
@@ -23,9 +23,9 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "mcp",
         "run a read-only MCP server for coding agents",
-        _mcp,
+        _run_mcp,
         *("--kubeconfig", "--context", "--run-dir"),
-        more=_MORE,
+        more=_HELP_DETAILS,
     )
     parsing.add_checkout(parser)
     parser.add_argument(
@@ -34,36 +34,38 @@ def add(commands: parsing.Commands) -> None:
         metavar="FILE",
         help=f"a TOML file with [[accepted]] findings, as for check (default: the checkout's {INVENTORY})",
     )
-    parser.add_argument("--network", action="store_true", help="let check and verify also request the websites")
+    parser.add_argument(
+        "--network", action="store_true", help="let check and verify also request the websites"
+    )
     check.add_authorities(parser)
     parser.add_argument("--skill", action="store_true", help="print the skill file instead")
     parser.set_defaults(optional_node=[], operators=[], disable=[], strict=False)
 
 
-def _mcp(given: argparse.Namespace) -> Answer:
-    if given.skill:
+def _run_mcp(args: argparse.Namespace) -> Answer:
+    if args.skill:
         skill = _SKILL.read_text(encoding="utf-8")
         return Answer(skill, {"skill": skill})
     extras.require("mcp")
-    if given.output == "json":
+    if args.output == "json":
         raise Failure("standard output is reserved for MCP: leave out --output")
-    if given.ca_file and not given.network:
+    if args.ca_file and not args.network:
         raise Failure("--ca-file requires --network")
-    folder = (given.repository or Path.cwd()).absolute()
+    folder = (args.repository or Path.cwd()).absolute()
     if not folder.is_dir():
-        raise Failure(f"--repository {given.repository} is not a folder")
+        raise Failure(f"--repository {args.repository} is not a folder")
     from clusterspec.cli import mcp_server, mcp_tools, owner
     from clusterspec.provisioning import kubeconfig
 
-    says_something = owner.of(given, folder / INVENTORY) != owner.Owner()
+    has_settings = owner.of(args, folder / INVENTORY) != owner.Owner()
     mcp_server.serve(
         mcp_tools.Setting(
-            kubeconfig.find(given.kubeconfig, given.context),
+            kubeconfig.find(args.kubeconfig, args.context),
             folder,
-            (given.run_dir or paths.runs(folder)).absolute(),
-            accepted=(given.accepted or folder / INVENTORY).absolute() if says_something else None,
-            network=given.network,
-            authorities=given.ca_file and given.ca_file.absolute(),
+            (args.run_dir or paths.runs(folder)).absolute(),
+            accepted=(args.accepted or folder / INVENTORY).absolute() if has_settings else None,
+            network=args.network,
+            authorities=args.ca_file and args.ca_file.absolute(),
         )
     )
     return Answer()

@@ -21,9 +21,12 @@ from clusterspec.reports import ignoring
 Schema = dict[str, Any]
 _Namespace = Annotated[
     str,
-    Field(pattern=r"^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)?$", description="Limit to this namespace. Default: all namespaces."),
+    Field(
+        pattern=r"^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)?$",
+        description="Limit to this namespace. Default: all namespaces.",
+    ),
 ]
-_LONGEST_SECONDS = 3600
+_MAX_SECONDS = 3600
 _TEXTS: Schema = {"type": "array", "items": {"type": "string"}}
 _OBJECTS: Schema = {"type": "array", "items": {"type": "object"}}
 
@@ -42,11 +45,11 @@ class Setting:
     def cluster(self) -> list[str]:
         """Return the options that select the original cluster, even if the kubeconfig has since changed."""
         renewed = kubeconfig.of(self.access.path)
-        return [f"--kubeconfig={renewed.path}", *_option("accepted", self.accepted)]
+        return [f"--kubeconfig={renewed.path}", *_format_option("accepted", self.accepted)]
 
     def websites(self, option: str) -> list[str]:
         """Return the options that enable the website checks, if the server was started with --network."""
-        return [option, *_option("ca-file", self.authorities)] if self.network else []
+        return [option, *_format_option("ca-file", self.authorities)] if self.network else []
 
     def empty_folder(self) -> Path:
         """Return an empty working directory, because an inventory or suite in it could run programs."""
@@ -87,7 +90,7 @@ class Check(Tool):
 
     def command(self, setting: Setting) -> Command:
         """Build the command. A bare --network is avoided because it would run scenarios."""
-        options = *_option("namespace", self.namespace), *setting.websites("--network=websites")
+        options = *_format_option("namespace", self.namespace), *setting.websites("--network=websites")
         return Command(
             ["check", "--short", f"--run-dir={setting.out}", *setting.cluster(), *options], setting.folder
         )
@@ -114,16 +117,16 @@ class Verify(Tool):
         description="A commit, or a ref such as HEAD. Default: the pushed commit, or any change since the last check.",
     )
     timeout_seconds: int = Field(
-        default=600, ge=1, le=_LONGEST_SECONDS, description="How long to wait for the cluster to settle."
+        default=600, ge=1, le=_MAX_SECONDS, description="How long to wait for the cluster to settle."
     )
 
     def command(self, setting: Setting) -> Command:
         """Build the command without an inventory, whose scenarios would create objects."""
-        in_git = any((place / ".git").exists() for place in (setting.folder, *setting.folder.parents))
+        in_git = any((folder / ".git").exists() for folder in (setting.folder, *setting.folder.parents))
         options = (
             *("--profile=none", f"--timeout={self.timeout_seconds}s", f"--run-dir={setting.out}"),
-            *_option("revision", self.revision),
-            *_option("repository", setting.folder if in_git else None),
+            *_format_option("revision", self.revision),
+            *_format_option("repository", setting.folder if in_git else None),
             *setting.websites("--network=websites"),
         )
         return Command(["verify", "--short", *setting.cluster(), *options], setting.empty_folder())
@@ -160,7 +163,7 @@ class Backups(Tool):
 
     def command(self, setting: Setting) -> Command:
         """Build the command, which only lists backups and restores nothing."""
-        options = f"--run-dir={setting.out}", *_option("namespace", self.namespace)
+        options = f"--run-dir={setting.out}", *_format_option("namespace", self.namespace)
         return Command(["backups", "--output=json", *setting.cluster(), *options], setting.folder)
 
     @classmethod
@@ -178,13 +181,13 @@ class NextNode(Tool):
     """Check whether it is safe to drain and restart the next node. Only a green verdict means safe."""
 
     wait_seconds: int = Field(
-        default=0, ge=0, le=_LONGEST_SECONDS, description="Retry for up to this many seconds until it is safe."
+        default=0, ge=0, le=_MAX_SECONDS, description="Retry for up to this many seconds until it is safe."
     )
 
     def command(self, setting: Setting) -> Command:
         """Build the command, which only checks and drains nothing."""
-        waiting = _option("wait", f"{self.wait_seconds}s" if self.wait_seconds else None)
-        return Command(["next-node", "--output=json", *setting.cluster(), *waiting], setting.folder)
+        wait_option = _format_option("wait", f"{self.wait_seconds}s" if self.wait_seconds else None)
+        return Command(["next-node", "--output=json", *setting.cluster(), *wait_option], setting.folder)
 
     @classmethod
     def answer(cls) -> Schema:
@@ -198,7 +201,9 @@ class Explain(Tool):
     """Explain a finding's `reason` or a scenario id, and what to do. Does not contact the cluster."""
 
     name: str = Field(
-        pattern=r"^[0-9A-Za-z][0-9A-Za-z_./\[\] -]*$", max_length=255, description="A reason or scenario id, such as CrashLoopBackOff."
+        pattern=r"^[0-9A-Za-z][0-9A-Za-z_./\[\] -]*$",
+        max_length=255,
+        description="A reason or scenario id, such as CrashLoopBackOff.",
     )
 
     def command(self, setting: Setting) -> Command:
@@ -215,6 +220,6 @@ TOOLS: Mapping[str, type[Tool]] = {
 }
 
 
-def _option(name: str, value: str | Path | None) -> list[str]:
+def _format_option(name: str, value: str | Path | None) -> list[str]:
     """Format an option as one argument, so its value cannot be parsed as an option. Omit it if unset."""
     return [f"--{name}={value}"] if value else []

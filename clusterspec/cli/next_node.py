@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from clusterspec.health.snapshot import Snapshot
     from clusterspec.probes.cluster.kubeapi import Api
 
-_MORE = """\
+_HELP_DETAILS = """\
 Checks only what a drain would break or be blocked by, so the result can be green despite unrelated problems.
 Changes nothing, and connects only to the API server. With an inventory, `clusterspec run --profile next-node`
 also queries the etcd members and the image registries."""
@@ -38,7 +38,7 @@ class _Result:
     problems: Sequence[Finding]
 
 
-class _Look(NamedTuple):
+class _Poll(NamedTuple):
     """The results of one poll. ``notes`` reports user settings that match no object."""
 
     results: list[_Result]
@@ -51,9 +51,9 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "next-node",
         "check whether it is safe to drain and restart the next node; needs no inventory",
-        _next_node,
+        _run_next_node,
         *("--kubeconfig", "--context"),
-        more=_MORE,
+        more=_HELP_DETAILS,
     )
     parser.add_argument(
         "--wait",
@@ -81,18 +81,18 @@ def add(commands: parsing.Commands) -> None:
     parser.set_defaults(operators=[], strict=False)
 
 
-def _next_node(given: argparse.Namespace) -> Answer:
+def _run_next_node(args: argparse.Namespace) -> Answer:
     from clusterspec.cli import owner
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
 
-    stated = owner.of(given)
-    access = kubeconfig.find(given.kubeconfig, given.context)
-    results, notes = _awaited(
-        Api(access.path, LocalVantage(vantages.SPOKEN["workstation"])), stated, given.wait
+    settings = owner.of(args)
+    access = kubeconfig.find(args.kubeconfig, args.context)
+    results, notes = _wait_until_safe(
+        Api(access.path, LocalVantage(vantages.SPOKEN["workstation"])), settings, args.wait
     )
-    status = _status(results)
+    status = _get_exit_status(results)
     remarks = [*notes, _LIMITS]
     scenarios = [
         {
@@ -102,66 +102,70 @@ def _next_node(given: argparse.Namespace) -> Answer:
         for result in results
     ]
     document = {"cluster": access.cluster_name, "scenarios": scenarios, "remarks": remarks}
-    return Answer("\n".join(_lines(access.cluster_name, results, remarks)), document, status)
+    return Answer("\n".join(_format_results(access.cluster_name, results, remarks)), document, status)
 
 
-def _awaited(api: Api, stated: Owner, seconds: float) -> _Look:
+def _wait_until_safe(api: Api, settings: Owner, seconds: float) -> _Poll:
     """Poll until a drain is safe, and return the last poll. The API may be down while a node restarts."""
     from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
-    looks: list[_Look] = []
+    polls: list[_Poll] = []
 
-    def look() -> Status:
-        looks.append(_look(api, stated))
-        return _status(looks[-1].results)
+    def poll() -> Status:
+        polls.append(_poll_cluster(api, settings))
+        return _get_exit_status(polls[-1].results)
 
     if seconds:
         with suppress(NeverHappened):
             timeouts = Timeouts(seconds, every=min(seconds, _PAUSE_SECONDS))
-            eventually(look, lambda status: status is Status.OK, expected="it is safe", timeouts=timeouts)
+            eventually(poll, lambda status: status is Status.OK, expected="it is safe", timeouts=timeouts)
     else:
-        look()
-    return looks[-1]
+        poll()
+    return polls[-1]
 
 
-def _look(api: Api, stated: Owner) -> _Look:
+def _poll_cluster(api: Api, settings: Owner) -> _Poll:
     from clusterspec import health
     from clusterspec.health.nodes.next_node import ANALYZERS
     from clusterspec.health.settings import unmatched
 
-    snapshot = health.take(api, secrets="names").expecting(replace(stated.expectations, before_drain=True))
-    return _Look([_result(snapshot, check, stated) for check in ANALYZERS], unmatched.notes(snapshot))
+    snapshot = health.take(api, secrets="names").expecting(replace(settings.expectations, before_drain=True))
+    return _Poll(
+        [_evaluate_check(snapshot, check, settings) for check in ANALYZERS], unmatched.notes(snapshot)
+    )
 
 
-def _result(snapshot: Snapshot, check: Check, stated: Owner) -> _Result:
+def _evaluate_check(snapshot: Snapshot, check: Check, settings: Owner) -> _Result:
     from datetime import UTC, datetime
 
     from clusterspec import health
     from clusterspec.health.scenarios import coverage
     from clusterspec.health.scenarios.definitions import scenario_of
 
-    subject, seen = scenario_of(check), coverage.of(snapshot, check)
-    problems = health.judge(snapshot, check, stated.accepted, datetime.now(UTC).date()).open
+    scenario, check_coverage = scenario_of(check), coverage.of(snapshot, check)
+    problems = health.judge(snapshot, check, settings.accepted, datetime.now(UTC).date()).open
     if problems:
-        return _Result(subject.id, subject.title, "fail", "", problems)
+        return _Result(scenario.id, scenario.title, "fail", "", problems)
     # A kind that could not be listed may hide a PodDisruptionBudget or a running backup.
-    if unread := subject.unread_in(snapshot):
-        return _Result(subject.id, subject.title, "unknown", f"the kind {unread[0]} could not be listed", ())
-    if seen.extent == "none":
-        return _Result(subject.id, subject.title, "unsupported", seen.why, ())
-    return _Result(subject.id, subject.title, "pass", "", ())
+    if unread := scenario.unread_in(snapshot):
+        return _Result(
+            scenario.id, scenario.title, "unknown", f"the kind {unread[0]} could not be listed", ()
+        )
+    if check_coverage.extent == "none":
+        return _Result(scenario.id, scenario.title, "unsupported", check_coverage.why, ())
+    return _Result(scenario.id, scenario.title, "pass", "", ())
 
 
-def _status(results: Sequence[_Result]) -> Status:
+def _get_exit_status(results: Sequence[_Result]) -> Status:
     verdicts = {result.verdict for result in results}
     return Status.RED if "fail" in verdicts else Status.UNKNOWN if "unknown" in verdicts else Status.OK
 
 
-def _lines(cluster: str, results: Sequence[_Result], remarks: Sequence[str]) -> list[str]:
+def _format_results(cluster: str, results: Sequence[_Result], remarks: Sequence[str]) -> list[str]:
     from clusterspec.reports import columns, console
 
-    style, status = console.Style.of(sys.stdout), _status(results)
-    word = {Status.OK: "safe", Status.RED: "not safe"}.get(status, "not known whether it is safe")
+    style, status = console.Style.of(sys.stdout), _get_exit_status(results)
+    safety = {Status.OK: "safe", Status.RED: "not safe"}.get(status, "not known whether it is safe")
     verdict = columns.Column(colours={"pass": "green", "fail": "red", "unknown": "yellow"})
     rows = [
         columns.Row((result.verdict, f"{result.name}{result.why and f': {result.why}'}"))
@@ -169,7 +173,7 @@ def _lines(cluster: str, results: Sequence[_Result], remarks: Sequence[str]) -> 
     ]
     return console.joined(
         (
-            style.headline(cluster, f"{word} to drain the next node", status.colour),
+            style.headline(cluster, f"{safety} to drain the next node", status.colour),
             columns.lines((verdict, columns.Column()), rows, style),
             console.of_findings((problem for result in results for problem in result.problems), (), style),
             style.notes(remarks),

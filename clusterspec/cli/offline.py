@@ -25,24 +25,24 @@ def answer(
     namespace: str,
     accepted: Sequence[Acceptance],
     expectations: Expectations | None = None,
-    given: argparse.Namespace | None = None,
+    args: argparse.Namespace | None = None,
 ) -> Answer:
     """Check the objects in a file, limited to ``namespace`` if it is set.
 
     The command-line options select the output format and the folder of saved runs.
     """
-    began, is_example = time.monotonic(), parsing.recording(file) != file
+    started, is_example = time.monotonic(), parsing.recording(file) != file
     try:
         snapshot = health.load(parsing.recording(file)).expecting(expectations or Expectations())
         if namespace and all(ref.namespace != namespace for ref in snapshot.objects):
             raise Failure(f"{file} has no object in the namespace {namespace}")
         snapshot.namespace = namespace or snapshot.namespace
         name = "standard input" if str(file) == "-" else file.name
-        place = (
+        title = (
             f"{name} ({text.counted(len(snapshot.objects), 'object')} of {snapshot.taken:%Y-%m-%d %H:%M %Z})"
         )
         run = check_result.record(
-            snapshot, accepted, Run(store.new_run_id(), place, "", text.timestamp(snapshot.taken))
+            snapshot, accepted, Run(store.new_run_id(), title, "", text.timestamp(snapshot.taken))
         )
     except health.Unreadable as error:
         raise Failure(f"{file} cannot be read: {error}") from None
@@ -51,7 +51,7 @@ def answer(
             f"{file} cannot be read: it contains a malformed Kubernetes object ({type(error).__name__})"
         ) from None
     accepted_findings = (cause for scenario in run.scenarios for cause in scenario.accepted)
-    more = {
+    extra_keys = {
         "snapshot": str(file),
         "taken": snapshot.taken.isoformat(),
         "namespace": snapshot.namespace or None,
@@ -62,27 +62,27 @@ def answer(
         ],
         "unknown_kinds": coverage.unknown_kinds(snapshot),
     }
-    out = getattr(given, "run_dir", None) or (_folder_of_example() if is_example else None)
-    if out is None:
-        return check_result.answer(given, run, judge(run), more)
-    command = shlex.join(["clusterspec", *getattr(given, "typed", ())])
+    runs_dir = getattr(args, "run_dir", None) or (_prepare_example_folder() if is_example else None)
+    if runs_dir is None:
+        return check_result.answer(args, run, judge(run), extra_keys)
+    command = shlex.join(["clusterspec", *getattr(args, "typed", ())])
     run = replace(check_result.with_applications(run, snapshot), cluster=name, command=command)
-    run, judged, page = _saved(replace(run, seconds=time.monotonic() - began), out.absolute())
-    return check_result.answer(given, replace(run, cluster=place), judged, more, page)
+    run, judged, page = _save_run(replace(run, seconds=time.monotonic() - started), runs_dir.absolute())
+    return check_result.answer(args, replace(run, cluster=title), judged, extra_keys, page)
 
 
-def _folder_of_example() -> Path:
+def _prepare_example_folder() -> Path:
     """Return a separate folder for the example, so that it never becomes the user's newest run."""
     runs = paths.runs(Path.cwd())
     ignoring.make(runs)
     return runs / parsing.EXAMPLE
 
 
-def _saved(run: Run, out: Path) -> tuple[Run, Judged, Path | None]:
+def _save_run(run: Run, runs_dir: Path) -> tuple[Run, Judged, Path | None]:
     """Save a run. Return the recorded run, its verdict, and its HTML report if that could be written."""
     from clusterspec.reports.publish import PAGE
     from clusterspec.reports.recorder import Recorder
 
-    recorder = Recorder(out)
+    recorder = Recorder(runs_dir)
     judged, saved = recorder.whole_run(run)
-    return recorder.run, judged, out / PAGE if saved else None
+    return recorder.run, judged, runs_dir / PAGE if saved else None

@@ -67,18 +67,18 @@ def table() -> str:
     return "\n".join(["exit status:", *(f"  {status:<4d} {text}" for status, text in MEANINGS.items())])
 
 
-def answered(handler: Handler, given: argparse.Namespace) -> int:
+def answered(handler: Handler, args: argparse.Namespace) -> int:
     """Run a command, print its result or error, and return the exit status."""
-    return int(printed(handler, given).status)
+    return int(printed(handler, args).status)
 
 
-def printed(handler: Handler, given: argparse.Namespace) -> Answer:
+def printed(handler: Handler, args: argparse.Namespace) -> Answer:
     """Run a command, print its result or error, and return the result."""
-    as_json = getattr(given, "output", "") == "json" or getattr(given, "short", False)
+    as_json = getattr(args, "output", "") == "json" or getattr(args, "short", False)
     answer = Answer(status=Status.INTERRUPTED)  # used if the pipe breaks early
     try:
         with _output_to_stderr() if as_json else contextlib.nullcontext():
-            answer = _tried(handler, given)
+            answer = _call_handler(handler, args)
         if as_json:
             print(document(answer))
         elif answer.text:
@@ -98,36 +98,36 @@ def document(answer: Answer) -> str:
     return json.dumps(data, indent=1, default=str)
 
 
-def _tried(handler: Handler, given: argparse.Namespace) -> Answer:
+def _call_handler(handler: Handler, args: argparse.Namespace) -> Answer:
     try:
-        found = handler(given)
+        handler_result = handler(args)
     except BrokenPipeError:
         raise
     except KeyboardInterrupt:
-        return _failed("interrupted", getattr(given, "interrupted", ""), Status.INTERRUPTED)
+        return _report_error("interrupted", getattr(args, "interrupted", ""), Status.INTERRUPTED)
     except ImportError as error:
         if not (missing := extras.explain(error)):
             raise
-        return _failed("error", missing, Status.USAGE)
+        return _report_error("error", missing, Status.USAGE)
     except Exception as error:
-        if (status := _status_of(error)) is None:
+        if (status := _get_error_status(error)) is None:
             raise
-        return _failed("error", _message(error), status)
-    return found if isinstance(found, Answer) else Answer(status=found)
+        return _report_error("error", _format_error(error), status)
+    return handler_result if isinstance(handler_result, Answer) else Answer(status=handler_result)
 
 
-def _failed(word: str, message: str, status: Status) -> Answer:
-    print(f"{word}: {message}" if message else word, file=sys.stderr)
-    return Answer(data={"error": message or word}, status=status)
+def _report_error(label: str, message: str, status: Status) -> Answer:
+    print(f"{label}: {message}" if message else label, file=sys.stderr)
+    return Answer(data={"error": message or label}, status=status)
 
 
-def _message(error: Exception) -> str:
+def _format_error(error: Exception) -> str:
     if isinstance(error, OSError) and error.filename:
         return f"{error.filename}: {error.strerror}"
     return str(error)
 
 
-def _status_of(error: Exception) -> Status | None:
+def _get_error_status(error: Exception) -> Status | None:
     """Return the exit status for a user-facing error, or None for a bug, which should show its traceback."""
     if isinstance(error, Failure):
         return error.status
@@ -151,7 +151,7 @@ def _status_of(error: Exception) -> Status | None:
 def _output_to_stderr() -> Generator[None]:
     """Keep standard output for the JSON document: progress, also that of child processes, goes to standard error."""
     sys.stdout.flush()
-    kept = os.dup(1)
+    saved_stdout = os.dup(1)
     os.dup2(2, 1)
     try:
         # A caller may have replaced sys.stdout by something without a descriptor.
@@ -159,5 +159,5 @@ def _output_to_stderr() -> Generator[None]:
             yield
     finally:
         sys.stdout.flush()
-        os.dup2(kept, 1)
-        os.close(kept)
+        os.dup2(saved_stdout, 1)
+        os.close(saved_stdout)

@@ -30,20 +30,23 @@ class Owner:
     ca_file: Path | None = None
 
 
-def of(given: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
+def of(args: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
     """Load and validate the settings. ``inventory`` is read if it exists and ``--accepted`` is not set.
 
     Raises ``Failure``, or the file's validation errors.
     """
-    from_file = _of_file(given.accepted, inventory)
-    stated = from_file.expectations
+    from_file = _load_file(args.accepted, inventory)
+    file_expectations = from_file.expectations
     try:
         expectations = replace(
-            stated,
-            optional_nodes=(*stated.optional_nodes, *map(optional_nodes.validate, given.optional_node)),
-            operator_files=(*stated.operator_files, *given.operators),
-            disabled=stated.disabled | known_reasons(given.disable),
-            strict=given.strict,
+            file_expectations,
+            optional_nodes=(
+                *file_expectations.optional_nodes,
+                *map(optional_nodes.validate, args.optional_node),
+            ),
+            operator_files=(*file_expectations.operator_files, *args.operators),
+            disabled=file_expectations.disabled | known_reasons(args.disable),
+            strict=args.strict,
         )
         descriptions.load(expectations.operator_files)
     except ValueError as error:
@@ -56,24 +59,24 @@ def known_reasons(options: Iterable[str]) -> frozenset[str]:
     reasons = [reason for option in options for reason in option.replace(",", " ").split()]
     for reason in reasons:
         if not is_known(reason):
-            similar = parsing.meant(reason, catalogue.reasons())
+            suggestion = parsing.meant(reason, catalogue.reasons())
             raise Failure(
-                f"no rule is called {reason}{similar or '; `clusterspec check --rules` lists them'}"
+                f"no rule is called {reason}{suggestion or '; `clusterspec check --rules` lists them'}"
             )
     return frozenset(reasons)
 
 
-def _of_file(named: Path | None, inventory_file: Path) -> Owner:
-    file = named or inventory_file
-    if named is None and not file.is_file():
+def _load_file(explicit_file: Path | None, inventory_file: Path) -> Owner:
+    file = explicit_file or inventory_file
+    if explicit_file is None and not file.is_file():
         return Owner()
     from clusterspec.inventory.expectations import KEYS, expectations_of
     from clusterspec.inventory.load import for_check
 
     inventory = for_check(file)
-    owner = Owner(inventory.accepted, expectations_of(inventory.cluster), inventory.cluster.ca_file)
-    if named and owner == Owner():
+    settings = Owner(inventory.accepted, expectations_of(inventory.cluster), inventory.cluster.ca_file)
+    if explicit_file and settings == Owner():
         raise Failure(
-            f"{named} has no table [[accepted]], and none of these keys of [cluster]: {', '.join(KEYS)}"
+            f"{explicit_file} has no table [[accepted]], and none of these keys of [cluster]: {', '.join(KEYS)}"
         )
-    return owner
+    return settings

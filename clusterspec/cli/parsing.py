@@ -21,7 +21,7 @@ else:
 
 EXAMPLE = "example"
 """The name of the bundled snapshot. A file of this name in the working directory takes precedence."""
-_LONGEST_SECONDS = 2**31
+_MAX_SECONDS = 2**31
 """The maximum duration. Larger values overflow clocks and timers."""
 
 
@@ -42,22 +42,34 @@ def recording(file: Path) -> Path:
 
 def seconds(text: str) -> float:
     """Parse a duration argument into seconds."""
-    found = durations.parse(text)
-    if found is None or found > _LONGEST_SECONDS:
+    duration = durations.parse(text)
+    if duration is None or duration > _MAX_SECONDS:
         raise argparse.ArgumentTypeError(f"{text!r} is not a time like 90s, 20m or 1h30m")
-    return found
+    return duration
 
 
 SHARED: Mapping[str, Mapping[str, Any]] = {
-    "--inventory": {"type": path, "metavar": "FILE", "help": f"the file that describes the cluster (default: {INVENTORY})"},
-    "--kubeconfig": {"type": path, "metavar": "FILE", "help": "the kubeconfig file (default: $KUBECONFIG, ~/.kube/config)"},
+    "--inventory": {
+        "type": path,
+        "metavar": "FILE",
+        "help": f"the file that describes the cluster (default: {INVENTORY})",
+    },
+    "--kubeconfig": {
+        "type": path,
+        "metavar": "FILE",
+        "help": "the kubeconfig file (default: $KUBECONFIG, ~/.kube/config)",
+    },
     "--context": {"metavar": "NAME", "help": "the kubeconfig context (default: the current context)"},
-    "--run-dir": {"type": path, "metavar": "FOLDER", "help": "the folder of saved runs (default: reports/out)"},
+    "--run-dir": {
+        "type": path,
+        "metavar": "FOLDER",
+        "help": "the folder of saved runs (default: reports/out)",
+    },
     "--confirm-target": {"metavar": "NAME", "help": "the cluster name, to confirm that it may be disrupted"},
     "--output": {"choices": ("text", "json"), "default": "text", "help": "json: print one JSON object"},
 }
 """The options that mean the same in every command. All but ``--output`` are None if they are not given."""
-_LETTERS = {"--output": "-o"}
+_SHORT_OPTIONS = {"--output": "-o"}
 """Short options, matching kubectl's."""
 
 
@@ -96,50 +108,52 @@ class Parser(argparse.ArgumentParser):
         joined = {f"{option}={value}" for option, value in pairwise(words)}
         self._as_json = not {"--output=json", "-o=json", "-ojson", "--short"}.isdisjoint({*words, *joined})
         if not self.subcommands:
-            return self._read_own(words)
-        ahead: list[str] = []
-        while words and (option := words[0].partition("=")[0]) in {*SHARED, *_LETTERS.values()}:
+            return self._parse_options(words)
+        leading_options: list[str] = []
+        while words and (option := words[0].partition("=")[0]) in {*SHARED, *_SHORT_OPTIONS.values()}:
             length = 2 if option == words[0] else 1
-            ahead, words = [*ahead, *words[:length]], words[length:]
+            leading_options, words = [*leading_options, *words[:length]], words[length:]
         if words and words[0] in self.subcommands:
-            chosen, words = self.subcommands[words[0]], words[1:]
+            subparser, words = self.subcommands[words[0]], words[1:]
         elif implied := self.implied(words):
-            chosen = self.subcommands[implied]
+            subparser = self.subcommands[implied]
         else:
-            self._refuse(words)
-        return chosen.read([*ahead, *words])
+            self._reject_command(words)
+        return subparser.read([*leading_options, *words])
 
-    def _refuse(self, words: Sequence[str]) -> NoReturn:
+    def _reject_command(self, words: Sequence[str]) -> NoReturn:
         if not words:
             self.print_help(sys.stderr)
             self.exit(Status.USAGE)
         if words[0].startswith("-"):
             if words[0].partition("=")[0] in self._option_string_actions:
                 self.parse_args(words)  # prints the help, or the like, and exits
-            self._unknown(words[0])
+            self._reject_argument(words[0])
         self.error(f"there is no command {words[0]}{meant(words[0], self.subcommands)}")
 
-    def _read_own(self, words: list[str]) -> argparse.Namespace:
-        cut = words.index("--") if self.passes and "--" in words else len(words)
-        takes_all = any(each.nargs == argparse.REMAINDER for each in self._actions)
+    def _parse_options(self, words: list[str]) -> argparse.Namespace:
+        separator = words.index("--") if self.passes and "--" in words else len(words)
+        takes_all = any(action.nargs == argparse.REMAINDER for action in self._actions)
         parse = self.parse_known_args if takes_all else self.parse_known_intermixed_args
-        given, rest = parse(words[:cut])
+        args, rest = parse(words[:separator])
         if rest:
-            self._unknown(rest[0])
-        given.passed = words[cut + 1 :]
-        return given
+            self._reject_argument(rest[0])
+        args.passed = words[separator + 1 :]
+        return args
 
-    def _unknown(self, word: str) -> NoReturn:
-        other = f"; {self.passed_for}" if self.passes else ""
+    def _reject_argument(self, word: str) -> NoReturn:
+        hint = f"; {self.passed_for}" if self.passes else ""
         if not word.startswith("-"):
-            self.error(f"{word} is one argument too many{other}")
+            self.error(f"{word} is one argument too many{hint}")
         name = word.partition("=")[0]
-        shown = [text for text, each in self._option_string_actions.items() if each.help != argparse.SUPPRESS]
-        self.error(f"there is no option {name}{meant(name, shown) or other}")
+        visible_options = [
+            text for text, action in self._option_string_actions.items() if action.help != argparse.SUPPRESS
+        ]
+        self.error(f"there is no option {name}{meant(name, visible_options) or hint}")
 
     def _check_value(self, action: argparse.Action, value: Any) -> None:
         if action.choices is not None and value not in action.choices:
-            allowed = [str(each) for each in action.choices]
+            allowed = [str(choice) for choice in action.choices]
             raise argparse.ArgumentError(
                 action, f"{value} is not one of {', '.join(allowed)}{meant(str(value), allowed)}"
             )
@@ -154,16 +168,20 @@ class Parser(argparse.ArgumentParser):
 def meant(word: str, known: Iterable[str]) -> str:
     """Return a "; did you mean …?" suffix for an unknown word, or "" if nothing is similar."""
     words = list(known)
-    near = difflib.get_close_matches(word, words, n=3, cutoff=0.7)
-    near = near or [each for each in words if word.strip("-") and word.strip("-") in each][:3]
-    return f"; did you mean {' or '.join(near)}?" if near else ""
+    matches = difflib.get_close_matches(word, words, n=3, cutoff=0.7)
+    matches = (
+        matches or [candidate for candidate in words if word.strip("-") and word.strip("-") in candidate][:3]
+    )
+    return f"; did you mean {' or '.join(matches)}?" if matches else ""
 
 
 def commands(parser: Parser) -> Commands:
     """Add subcommand support to a parser."""
-    made = parser.add_subparsers(title="commands", metavar="COMMAND", parser_class=Parser, prog=parser.prog)
-    parser.subcommands = made.choices
-    return made
+    subparsers = parser.add_subparsers(
+        title="commands", metavar="COMMAND", parser_class=Parser, prog=parser.prog
+    )
+    parser.subcommands = subparsers.choices
+    return subparsers
 
 
 def list_in_groups(parser: Parser, below: Commands, groups: Mapping[str, Sequence[str]]) -> None:
@@ -174,14 +192,14 @@ def list_in_groups(parser: Parser, below: Commands, groups: Mapping[str, Sequenc
     options = [section for section in sections if below not in section._group_actions]  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
     sections.clear()
     for title, modules in groups.items():
-        listed = parser.add_argument_group(f"commands {title}")._group_actions  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
-        listed += (rows[name] for name in modules if name in rows)
+        group_actions = parser.add_argument_group(f"commands {title}")._group_actions  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+        group_actions += (rows[name] for name in modules if name in rows)
     sections += options
 
 
 def group(below: Commands, name: str, about: str) -> tuple[Parser, Commands]:
     """Declare a command that consists of subcommands."""
-    parser = below.add_parser(name, help=about, description=_sentence(about))
+    parser = below.add_parser(name, help=about, description=_format_sentence(about))
     return parser, commands(parser)
 
 
@@ -198,7 +216,7 @@ def command(
 
     ``about`` is a one-line summary in lower case without a full stop. ``more`` is the rest of the ``--help`` text.
     """
-    description = "\n\n".join(filter(None, (_sentence(about), more)))
+    description = "\n\n".join(filter(None, (_format_sentence(about), more)))
     parser = below.add_parser(name, help=about, description=description, aliases=aliases)
     parser.set_defaults(handler=handler)
     for option in (*shared, "--output"):
@@ -208,20 +226,23 @@ def command(
 
 def add(parser: argparse.ArgumentParser, option: str, **changed: Any) -> None:
     """Add an option from ``SHARED``, optionally overriding its help or default."""
-    letter = [_LETTERS[option]] if option in _LETTERS else []
+    letter = [_SHORT_OPTIONS[option]] if option in _SHORT_OPTIONS else []
     argument = parser.add_argument(*letter, option, **{**SHARED[option], **changed})
     if option == "--context":
-        argument.completer = _contexts  # pyright: ignore[reportAttributeAccessIssue]
+        argument.completer = _complete_contexts  # pyright: ignore[reportAttributeAccessIssue]
 
 
 def add_checkout(parser: argparse.ArgumentParser) -> None:
     """Add ``--repository`` to a command that verifies commits."""
     parser.add_argument(
-        "--repository", type=path, metavar="FOLDER", help="the Git checkout used to resolve commits (default: .)"
+        "--repository",
+        type=path,
+        metavar="FOLDER",
+        help="the Git checkout used to resolve commits (default: .)",
     )
 
 
-def _contexts(parsed_args: argparse.Namespace, **_: object) -> list[str]:
+def _complete_contexts(parsed_args: argparse.Namespace, **_: object) -> list[str]:
     """Return the contexts of the kubeconfig for completion; none if it cannot be read."""
     from clusterspec.cli.completion import contexts
 
@@ -231,16 +252,16 @@ def _contexts(parsed_args: argparse.Namespace, **_: object) -> list[str]:
 def offer_scenarios(argument: argparse.Action) -> None:
     """Enable shell completion of scenario ids and categories for an argument."""
 
-    def offered(**_: object) -> list[str]:
+    def complete_scenarios(**_: object) -> list[str]:
         return names()
 
-    argument.completer = offered  # pyright: ignore[reportAttributeAccessIssue]
+    argument.completer = complete_scenarios  # pyright: ignore[reportAttributeAccessIssue]
 
 
-def inventory_file(given: argparse.Namespace) -> Path | None:
+def inventory_file(args: argparse.Namespace) -> Path | None:
     """Return the ``--inventory`` file, or else the inventory in the working directory, or else None."""
-    return given.inventory or (Path(INVENTORY) if Path(INVENTORY).is_file() else None)
+    return args.inventory or (Path(INVENTORY) if Path(INVENTORY).is_file() else None)
 
 
-def _sentence(about: str) -> str:
+def _format_sentence(about: str) -> str:
     return f"{about[0].upper()}{about[1:]}."

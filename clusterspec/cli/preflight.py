@@ -17,35 +17,40 @@ from clusterspec.reports.console import Style
 from clusterspec.runner.options import find_own_tools
 
 
-def tried(given: argparse.Namespace) -> Answer:
+def tried(args: argparse.Namespace) -> Answer:
     """Test the API, vantage points, programs, credentials and permissions that the inventory requires."""
-    inventory = cluster.described(given, given.inventory)
+    inventory = cluster.described(args, args.inventory)
     if inventory.cluster.provider == "lab":
         provider_for(inventory, Options()).check()
         return Answer("the lab can be built here; a run builds all that it needs", {"missing": []})
     refuse_outside_its_lab(inventory)
     find_own_tools()
-    began = time.monotonic()
-    suite = getattr(given, "suite", None)
-    collecting = Collecting(inventory, given.inventory, *([f"--suite={suite.absolute()}"] if suite else []))
+    started = time.monotonic()
+    suite = getattr(args, "suite", None)
+    collector = Collecting(inventory, args.inventory, *([f"--suite={suite.absolute()}"] if suite else []))
     with trust_ca(inventory.cluster.ca_file):
         results = checks.run(inventory)
-    specification = collecting.result()
+    specification = collector.result()
     results = table.needed(results, specification)
-    works = [one.check.name for one in results if not one.wrong]
+    passed_checks = [result.check.name for result in results if not result.wrong]
     missing = [
-        {"what": one.check.name, "why": one.wrong, "to_do": one.change} for one in results if one.wrong
+        {"what": result.check.name, "why": result.wrong, "to_do": result.change}
+        for result in results
+        if result.wrong
     ]
-    every = len(specification.scenarios)
-    verbose = getattr(given, "verbose", False)
+    scenario_count = len(specification.scenarios)
+    verbose = getattr(args, "verbose", False)
     rows = [*table.missing(results, specification), *(table.left_out(specification) if verbose else ())]
-    supported = f"the inventory supports {every - len(specification.unsupported)} of {every} scenarios"
-    style, in_short = Style.of(sys.stdout), [] if verbose else table.left_out_in_short(specification)
+    supported = (
+        f"the inventory supports {scenario_count - len(specification.unsupported)} of {scenario_count} "
+        "scenarios"
+    )
+    style, skipped_summary = Style.of(sys.stdout), [] if verbose else table.left_out_in_short(specification)
     lines = [
-        f"{len(missing)} missing; {supported}; {time.monotonic() - began:.1f} s",
-        *table.lines(rows, works, style),
-        *(line for note in in_short for line in style.paragraph(note, "", "")),
+        f"{len(missing)} missing; {supported}; {time.monotonic() - started:.1f} s",
+        *table.lines(rows, passed_checks, style),
+        *(line for note in skipped_summary for line in style.paragraph(note, "", "")),
     ]
     text = "\n".join(lines)
-    data = {"works": works, "missing": missing, "unsupported": dict(specification.unsupported)}
+    data = {"works": passed_checks, "missing": missing, "unsupported": dict(specification.unsupported)}
     return Answer(text, data, Status.RED if missing else Status.OK)

@@ -9,7 +9,7 @@ from clusterspec.cli import parsing
 from clusterspec.cli.output import Answer, Failure
 
 VARIABLE = "PROXMOX_VE_API_TOKEN"
-_MORE = f"""\
+_HELP_DETAILS = f"""\
 `off` is a power cut, not a shutdown. Each action prints the resulting state, `on` or `off`. The API token,
 USER@REALM!NAME=SECRET, is read from --token-file or ${VARIABLE}; it needs VM.Audit and VM.PowerMgmt."""
 
@@ -17,44 +17,58 @@ USER@REALM!NAME=SECRET, is read from --token-file or ${VARIABLE}; it needs VM.Au
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     parser = parsing.command(
-        commands, "proxmox", "power a Proxmox VE virtual machine on or off, for [power]", _proxmox, more=_MORE
+        commands,
+        "proxmox",
+        "power a Proxmox VE virtual machine on or off, for [power]",
+        _run_proxmox,
+        more=_HELP_DETAILS,
     )
     parser.add_argument("action", choices=("off", "on", "status"), help="what to do")
     parser.add_argument("machine", metavar="NAME", help="the name of the virtual machine")
     parser.add_argument("--url", required=True, help="the API URL: https://HOST:8006")
     parser.add_argument("--host", required=True, metavar="NAME", help="the name of the host in Proxmox")
     parser.add_argument(
-        "--ids", required=True, type=_ids, metavar="ID,…", help="the IDs of the only VMs that may be switched"
+        "--ids",
+        required=True,
+        type=_parse_ids,
+        metavar="ID,…",
+        help="the IDs of the only VMs that may be switched",
     )
     parser.add_argument(
-        "--token-file", type=parsing.path, metavar="FILE", help=f"the file with the API token; default: ${VARIABLE}"
+        "--token-file",
+        type=parsing.path,
+        metavar="FILE",
+        help=f"the file with the API token; default: ${VARIABLE}",
     )
     parser.add_argument(
-        "--roots", type=parsing.path, metavar="FILE", help="the API's CA certificate; default: the system trust store"
+        "--roots",
+        type=parsing.path,
+        metavar="FILE",
+        help="the API's CA certificate; default: the system trust store",
     )
 
 
-def _ids(text: str) -> frozenset[int]:
+def _parse_ids(text: str) -> frozenset[int]:
     try:
         return frozenset(map(int, text.split(",")))
     except ValueError:
         raise argparse.ArgumentTypeError("expected comma-separated numbers") from None
 
 
-def _proxmox(given: argparse.Namespace) -> Answer:
+def _run_proxmox(args: argparse.Namespace) -> Answer:
     from clusterspec.provisioning.proxmox import Proxmox
     from clusterspec.provisioning.secret import Secret
 
-    file = given.token_file
+    file = args.token_file
     token = (file.read_text("utf-8", "replace") if file else os.environ.get(VARIABLE, "")).strip()
     if not token:
         raise Failure(
             f"{file} is empty" if file else f"there is no token: use --token-file, or set {VARIABLE}"
         )
-    proxmox = Proxmox(given.url, given.host, given.ids, Secret("proxmox", token), given.roots)
-    if given.action == "status":
-        power = "on" if proxmox.is_on(given.machine) else "off"
+    proxmox = Proxmox(args.url, args.host, args.ids, Secret("proxmox", token), args.roots)
+    if args.action == "status":
+        power = "on" if proxmox.is_on(args.machine) else "off"
     else:
-        power = given.action
-        proxmox.switch(given.machine, on=power == "on")
-    return Answer(power, {"machine": given.machine, "power": power})
+        power = args.action
+        proxmox.switch(args.machine, on=power == "on")
+    return Answer(power, {"machine": args.machine, "power": power})

@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.rebuild.run import Run
 
 INTERRUPTED = "if something was destroyed, repeat the command with --resume"
-_TYPED = 8
-_MORE = """\
+_CONFIRMATION_LENGTH = 8
+_HELP_DETAILS = """\
 The first run only plans. It prints what would be deleted and lost, and the command that confirms the plan.
 With --plan, it only checks a Terraform or OpenTofu plan before you apply it, and needs no inventory."""
 
@@ -33,7 +33,7 @@ def add(commands: parsing.Commands) -> None:
             "rebuild",
             "destroy and rebuild your cluster with your own Terraform layers or commands",
             rebuild,
-            more=_MORE,
+            more=_HELP_DETAILS,
         )
     )
 
@@ -45,7 +45,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parsing.add(parser, "--confirm-target", help="the cluster name, to confirm that it may be destroyed")
     parser.add_argument("--confirm-plan", metavar="SHA256", help="the hash that the first run printed")
     parser.add_argument("--resume", action="store_true", help="continue an interrupted rebuild")
-    parser.add_argument("--destroy-only", action="store_true", help="destroy the cluster without rebuilding it")
+    parser.add_argument(
+        "--destroy-only", action="store_true", help="destroy the cluster without rebuilding it"
+    )
     parser.add_argument(
         "--procedure",
         choices=("repeat", "skip"),
@@ -64,11 +66,14 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         help="only check this output of `tofu show -json`: red if it destroys a machine, a disk or a key",
     )
     parser.add_argument(
-        "--allow", action="append", metavar="ADDRESS", help="with --plan: a resource that may be destroyed (* is a wildcard)"
+        "--allow",
+        action="append",
+        metavar="ADDRESS",
+        help="with --plan: a resource that may be destroyed (* is a wildcard)",
     )
 
 
-def rebuild(given: argparse.Namespace) -> Answer:
+def rebuild(args: argparse.Namespace) -> Answer:
     """Print the plan, or destroy and rebuild the cluster if the plan is confirmed."""
     from clusterspec.inventory import load
     from clusterspec.inventory.problem import Problem
@@ -78,52 +83,54 @@ def rebuild(given: argparse.Namespace) -> Answer:
     from clusterspec.provisioning.rebuild import start
     from clusterspec.repository import obstacles
 
-    if getattr(given, "plan", None):
-        return _everyday(given)
-    if getattr(given, "allow", None):
+    if getattr(args, "plan", None):
+        return _check_plan(args)
+    if getattr(args, "allow", None):
         raise Failure("--allow needs --plan")
-    if given.inventory is None:
+    if args.inventory is None:
         raise Failure("the following arguments are required: --inventory")
-    asked, ephemeral, root = (getattr(given, name, None) for name in ("procedure", "ephemeral", "draft"))
-    if asked and (given.destroy_only or not given.resume):
+    procedure_action, ephemeral, root = (
+        getattr(args, name, None) for name in ("procedure", "ephemeral", "draft")
+    )
+    if procedure_action and (args.destroy_only or not args.resume):
         raise Failure("--procedure needs --resume, without --destroy-only")
     if ephemeral and not root:
         raise Failure("--ephemeral needs --draft")
-    inventory = load(given.inventory, destroyed=given.resume)
+    inventory = load(args.inventory, destroyed=args.resume)
     if root:
-        return _draft(root, ephemeral or (), inventory)
-    consent = Consent(given.confirm_target, given.confirm_plan, given.resume, asked, given.inventory)
+        return _draft_config(root, ephemeral or (), inventory)
+    consent = Consent(args.confirm_target, args.confirm_plan, args.resume, procedure_action, args.inventory)
     with (
         trust_ca(inventory.cluster.ca_file),
-        start.rebuild(inventory, consent, Console(), _agrees, obstacles.of) as run,
+        start.rebuild(inventory, consent, Console(), _confirm_plan, obstacles.of) as run,
     ):
         try:
-            run.go((*run.destruction, *(() if given.destroy_only else run.construction)))
+            run.go((*run.destruction, *(() if args.destroy_only else run.construction)))
         except Problem as problem:
             raise Failure(str(problem), Status.RED) from problem
         except KeyboardInterrupt:
-            given.interrupted = str(run.explained(Problem("the rebuild is not complete", "")))
+            args.interrupted = str(run.explained(Problem("the rebuild is not complete", "")))
             raise
         finally:
             for warning in run.journal.warnings:
                 print(f"warning: {warning}", file=sys.stderr)
-    return _destroyed(run) if given.destroy_only else _rebuilt(run)
+    return _report_destroyed(run) if args.destroy_only else _report_rebuilt(run)
 
 
-def _everyday(given: argparse.Namespace) -> Answer:
+def _check_plan(args: argparse.Namespace) -> Answer:
     from clusterspec.cli import rebuild_plan
     from clusterspec.inventory import load
 
     for name in "confirm_target confirm_plan resume destroy_only procedure draft ephemeral".split():  # noqa: SIM905
-        if getattr(given, name):
+        if getattr(args, name):
             raise Failure(
                 f"--plan only checks a file, and cannot be combined with --{name.replace('_', '-')}"
             )
-    described = load(given.inventory).rebuild if given.inventory else None
-    return rebuild_plan.answer(given.plan, given.allow or (), described)
+    rebuild_config = load(args.inventory).rebuild if args.inventory else None
+    return rebuild_plan.answer(args.plan, args.allow or (), rebuild_config)
 
 
-def _draft(root: Path, ephemeral: Sequence[str], inventory: Inventory) -> Answer:
+def _draft_config(root: Path, ephemeral: Sequence[str], inventory: Inventory) -> Answer:
     from clusterspec.provisioning.rebuild import draft
 
     if not root.is_dir():
@@ -132,33 +139,35 @@ def _draft(root: Path, ephemeral: Sequence[str], inventory: Inventory) -> Answer
     return Answer(text, {"cluster": inventory.cluster.name, "draft": text})
 
 
-def _destroyed(run: Run) -> Answer:
+def _report_destroyed(run: Run) -> Answer:
     from clusterspec.provisioning.rebuild import onward
 
-    name, then = run.site.name, onward.command(run.site, run.file, run.agreement.digest, "--resume")
+    name, resume_command = run.site.name, onward.command(run.site, run.file, run.agreement.digest, "--resume")
     data = {"cluster": name, "destroyed": True, "rebuilt": False}
-    return Answer(f"{name} was destroyed. To build it:\n    {then}", data)
+    return Answer(f"{name} was destroyed. To build it:\n    {resume_command}", data)
 
 
-def _rebuilt(run: Run) -> Answer:
+def _report_rebuilt(run: Run) -> Answer:
     """Report a completed rebuild. The result is red if the procedure built everything but still failed."""
     from clusterspec.provisioning.rebuild import procedure
 
     name, identity = run.site.name, (run.journal.last("built") or {}).get("identity")
     attempt = procedure.last(run.site, run.journal)
     failed = f", but {attempt.end} ({attempt.log})" if attempt and attempt.code != 0 else ""
-    judge = shlex.join(["clusterspec", "run", f"--inventory={run.file}"])
+    test_command = shlex.join(["clusterspec", "run", f"--inventory={run.file}"])
     return Answer(
-        f'{name} was rebuilt{failed}. Now update cluster.identity to "{identity}", and test it:\n    {judge}',
+        f'{name} was rebuilt{failed}. Now update cluster.identity to "{identity}", and test it:\n    {test_command}',
         {"cluster": name, "destroyed": True, "rebuilt": True, "identity": identity},
         Status.RED if failed else Status.OK,
     )
 
 
-def _agrees(agreement: Agreement) -> bool:
+def _confirm_plan(agreement: Agreement) -> bool:
     """Ask the user to confirm the plan. Return False if there is no terminal."""
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         return False
     print(agreement)
-    typed = input(f"The plan is {agreement.digest}.\nType its first {_TYPED} characters to agree: ")
-    return typed.strip() == agreement.digest[:_TYPED]
+    reply = input(
+        f"The plan is {agreement.digest}.\nType its first {_CONFIRMATION_LENGTH} characters to agree: "
+    )
+    return reply.strip() == agreement.digest[:_CONFIRMATION_LENGTH]

@@ -19,46 +19,46 @@ _VERDICTS = {Status.OK: "green", Status.RED: "red", Status.UNKNOWN: "unknown"}
 def answer(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> Answer:
     """Check the plan in a file. ``allowed`` holds globs of resource addresses that may be destroyed."""
     machines = [rebuild.machines.resources] if rebuild and rebuild.machines else []
-    judged = everyday.judge(everyday.load(file), rebuild.protected if rebuild else (), machines)
-    counting = [loss for loss in judged.losses if loss.what or not loss.judged]
-    meant = [loss for loss in counting if gate.matches(loss.address, allowed)]
-    refused = [loss for loss in counting if loss.judged and loss not in meant]
-    unjudged = [loss for loss in counting if not loss.judged and loss not in meant]
-    others = [loss for loss in judged.losses if loss not in counting]
-    status = Status.RED if refused else Status.UNKNOWN if unjudged or judged.doubts else Status.OK
+    assessment = everyday.judge(everyday.load(file), rebuild.protected if rebuild else (), machines)
+    relevant_losses = [loss for loss in assessment.losses if loss.what or not loss.judged]
+    allowed_losses = [loss for loss in relevant_losses if gate.matches(loss.address, allowed)]
+    refused = [loss for loss in relevant_losses if loss.judged and loss not in allowed_losses]
+    unchecked = [loss for loss in relevant_losses if not loss.judged and loss not in allowed_losses]
+    others = [loss for loss in assessment.losses if loss not in relevant_losses]
+    status = Status.RED if refused else Status.UNKNOWN if unchecked or assessment.doubts else Status.OK
     lines = [
-        *map(_line, refused),
-        *(f"not checked: {_line(loss)}" for loss in unjudged),
-        *(f"allowed: {_line(loss)}" for loss in meant),
-        *(f"note: {_line(loss)}" for loss in others),
-        *(f"unknown: {doubt}" for doubt in judged.doubts),
+        *map(_format_loss, refused),
+        *(f"not checked: {_format_loss(loss)}" for loss in unchecked),
+        *(f"allowed: {_format_loss(loss)}" for loss in allowed_losses),
+        *(f"note: {_format_loss(loss)}" for loss in others),
+        *(f"unknown: {doubt}" for doubt in assessment.doubts),
     ]
-    changes = f"The plan changes {counted(judged.changes, 'resource')}"
+    changes = f"The plan changes {counted(assessment.changes, 'resource')}"
     if refused:
         option = shlex.quote(f"--allow={refused[0].address}")
         lines.append(f"red: {changes}, and destroys a resource that holds data or an identity.")
         lines.append(f"Do not apply it. If the loss is intended, allow it: {option}")
-    elif judged.doubts:
+    elif assessment.doubts:
         lines.append(f"unknown: {changes}, and may do more than it shows.")
-    elif unjudged:
-        option = shlex.quote(f"--allow={unjudged[0].address}")
+    elif unchecked:
+        option = shlex.quote(f"--allow={unchecked[0].address}")
         lines.append(f"unknown: {changes}, and it is not known whether that destroys data.")
         lines.append(f"Read the plan. If the change is intended, allow it: {option}")
     else:
-        further = "further " * bool(meant)
+        further = "further " * bool(allowed_losses)
         lines.append(f"green: {changes}, and replaces or deletes no {further}machine, disk, database or key.")
     data = {
         "verdict": _VERDICTS[status],
-        "changes": judged.changes,
+        "changes": assessment.changes,
         "refused": list(map(asdict, refused)),
-        "not_judged": list(map(asdict, unjudged)),
-        "allowed": list(map(asdict, meant)),
+        "not_judged": list(map(asdict, unchecked)),
+        "allowed": list(map(asdict, allowed_losses)),
         "others": list(map(asdict, others)),
-        "doubts": judged.doubts,
+        "doubts": assessment.doubts,
     }
     return Answer(clean("\n".join(lines)), data, status)
 
 
-def _line(loss: Loss) -> str:
+def _format_loss(loss: Loss) -> str:
     subject = f"the {loss.what} {loss.address}" if loss.what else loss.address
     return " ".join(f"{subject} {loss.action}{loss.why and f': {loss.why}'}".split())

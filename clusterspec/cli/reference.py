@@ -31,8 +31,8 @@ or it is the name of an alert (see [AlertFiring](#alertfiring)).
 A former reason still matches in `[[accepted]]` and `--disable`. So does the slug of a known issue, which JSON output
 and saved runs contain. A slug under "Known issues" matches only that special case of its rule.
 """
-_OF_OBJECTS = "Objects"
-_OF_SCENARIOS = "Requests, probes and scenarios"
+_OBJECTS_TITLE = "Objects"
+_SCENARIOS_TITLE = "Requests, probes and scenarios"
 
 
 def scenario_of(rule: Rule) -> str:
@@ -48,22 +48,22 @@ def level_of(rule: Rule) -> str:
 
 def facts(rule: Rule) -> dict[str, str]:
     """Return a rule's attributes other than its summary, keyed by label."""
-    declared = {
+    attributes = {
         "Level": level_of(rule),
         "Scenario": scenario_of(rule),
         "Reported": rule.failing,
         "Not reported": rule.harmless,
         "To do": rule.remediation,
-        "Counts after": _duration(rule.grace),
+        "Counts after": _format_duration(rule.grace),
         "Needs": ", ".join(rule.needs),
         "Also called": ", ".join(rule.own_reasons),
         "Formerly": ", ".join(filter(None, (*rule.former_reasons, slugs.ALIASES.get(rule.reason)))),
         "Known issues": ", ".join(slugs.CASES.get(rule.reason, ())),
     }
-    return {label: words for label, words in declared.items() if words}
+    return {label: value for label, value in attributes.items() if value}
 
 
-def _duration(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     for unit, length in (("day", 86400), ("hour", 3600), ("minute", 60), ("second", 1)):
         if seconds and not seconds % length:
             return text.counted(int(seconds // length), unit)
@@ -72,16 +72,18 @@ def _duration(seconds: float) -> str:
 
 def page() -> str:
     """Render the reference page as Markdown."""
-    others = [package for package in catalogue.PACKAGES if package not in catalogue.OF_OBJECTS]
+    other_packages = [package for package in catalogue.PACKAGES if package not in catalogue.OF_OBJECTS]
     parts = [_INTRODUCTION]
-    for title, packages in ((_OF_OBJECTS, catalogue.OF_OBJECTS), (_OF_SCENARIOS, others)):
+    for title, packages in ((_OBJECTS_TITLE, catalogue.OF_OBJECTS), (_SCENARIOS_TITLE, other_packages)):
         topics = catalogue.by_topic(packages)
-        parts += (f"## {title}\n", "".join(f"* [{topic}](#{_anchor(topic)})\n" for topic in topics))
+        parts += (f"## {title}\n", "".join(f"* [{topic}](#{_make_anchor(topic)})\n" for topic in topics))
         for topic, rules in topics.items():
             parts.append(f"### {topic}\n")
-            if brief := [rule for rule in rules if not rule.failing]:
-                parts.append("".join(["| reason | means | to do |\n|---|---|---|\n", *map(_row, brief)]))
-            parts += (_section(rule) for rule in rules if rule.failing)
+            if short_rules := [rule for rule in rules if not rule.failing]:
+                parts.append(
+                    "".join(["| reason | means | to do |\n|---|---|---|\n", *map(_format_row, short_rules)])
+                )
+            parts += (_format_section(rule) for rule in rules if rule.failing)
     return "\n".join((*parts, _format_repository_checks()))
 
 
@@ -95,20 +97,20 @@ def _format_repository_checks() -> str:
     return "".join(("## Repository checks\n\n| rule | requirement | known issues |\n|---|---|---|\n", *rows))
 
 
-def _anchor(heading: str) -> str:
+def _make_anchor(heading: str) -> str:
     return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
 
 
-def _section(rule: Rule) -> str:
-    items = "".join(f"* {label}: {words}\n" for label, words in facts(rule).items())
+def _format_section(rule: Rule) -> str:
+    items = "".join(f"* {label}: {value}\n" for label, value in facts(rule).items())
     return f"#### {rule.reason}\n\n{rule.summary}\n\n{items}"
 
 
-def _row(rule: Rule) -> str:
+def _format_row(rule: Rule) -> str:
     """Format a rule without examples as a table row. Its scenario documents the expected behaviour."""
     notable = facts(rule).items() - {("Level", "problem"), ("To do", rule.remediation)}
-    means = " ".join([rule.summary, *(f"{label}: {words}." for label, words in sorted(notable))])
-    cells = (cell.replace("|", r"\|") for cell in (f"`{rule.reason}`", means, rule.remediation))
+    meaning = " ".join([rule.summary, *(f"{label}: {value}." for label, value in sorted(notable))])
+    cells = (cell.replace("|", r"\|") for cell in (f"`{rule.reason}`", meaning, rule.remediation))
     return f"| {' | '.join(cells)} |\n"
 
 

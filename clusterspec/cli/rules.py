@@ -17,16 +17,16 @@ from clusterspec.text import listed as in_a_list
 def listed(expectations: Expectations) -> Answer:
     """Return a line for each rule, under its topic."""
     lines: list[str] = []
-    every = catalogue.all_rules()
-    disabled = {rule for rule in every.values() if expectations.is_disabled(rule.reason, rule)}
-    width = max(map(len, every))
+    all_rules = catalogue.all_rules()
+    disabled = {rule for rule in all_rules.values() if expectations.is_disabled(rule.reason, rule)}
+    width = max(map(len, all_rules))
     for topic, rules in catalogue.by_topic().items():
         lines += ("", topic)
         for rule in rules:
             level = "off" if rule in disabled else reference.level_of(rule)
             lines.append(f"  {rule.reason:<{width}}  {level:<9}  {rule.summary}")
     lines += ("", "`clusterspec explain REASON` has examples and what to do.")
-    data = [{**_document(rule), "disabled": rule in disabled} for rule in every.values()]
+    data = [{**_serialize_rule(rule), "disabled": rule in disabled} for rule in all_rules.values()]
     return Answer("\n".join(lines[1:]), {"rules": data})
 
 
@@ -37,12 +37,16 @@ def explanation(reason: str) -> Answer | None:
     """
     if reason.islower():
         return None
-    rules = [*dict.fromkeys((*catalogue.called(reason), *_quoting(reason)))]
+    rules = [*dict.fromkeys((*catalogue.called(reason), *_find_generic_rules(reason)))]
     if not rules:
         return None
     first, *others = rules
-    parts = ["\n".join(filter(None, (_relation(reason, rule), *_lines(rule)))) for rule in rules]
-    return Answer("\n\n".join(parts), {**_document(first), "other_rules": [*map(_document, others)]})
+    parts = [
+        "\n".join(filter(None, (_describe_relation(reason, rule), *_format_rule(rule)))) for rule in rules
+    ]
+    return Answer(
+        "\n\n".join(parts), {**_serialize_rule(first), "other_rules": [*map(_serialize_rule, others)]}
+    )
 
 
 def if_quoted(reason: str) -> str:
@@ -53,12 +57,12 @@ def if_quoted(reason: str) -> str:
     return f"\nA reason may also come from an object's status or an alert name. Its rule is one of {rules}."
 
 
-def _quoting(reason: str) -> tuple[Rule, ...]:
+def _find_generic_rules(reason: str) -> tuple[Rule, ...]:
     """Return the generic rules that can pass a reason through, unless a specific rule has that reason."""
     return () if catalogue.rule_of(reason) else quoting(reason)
 
 
-def _relation(reason: str, rule: Rule) -> str:
+def _describe_relation(reason: str, rule: Rule) -> str:
     if reason.lower() == rule.reason.lower():
         return ""
     if reason.lower() in map(str.lower, rule.former_reasons):
@@ -66,11 +70,11 @@ def _relation(reason: str, rule: Rule) -> str:
     return f"{reason} is reported by the product itself, and is covered by this rule:"
 
 
-def _lines(rule: Rule) -> list[str]:
+def _format_rule(rule: Rule) -> list[str]:
     return [f"{rule.reason}: {rule.summary}", *Style.of(sys.stdout).fields(reference.facts(rule))]
 
 
-def _document(rule: Rule) -> dict[str, object]:
+def _serialize_rule(rule: Rule) -> dict[str, object]:
     return {
         "reason": rule.reason,
         "summary": rule.summary,

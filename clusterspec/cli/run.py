@@ -11,8 +11,8 @@ from clusterspec.cli import check, parsing
 from clusterspec.cli.output import Answer, Failure
 
 PROFILES = ("smoke", "readonly", "next-node", "conformance", "disruptive", "bootstrap", "decision", "all")
-_AROUND_A_FEATURE = r"^(.*/)?(features|steps)/|\.(feature|py)(::.*)?$"
-_MORE = """\
+_FEATURE_PATH_AFFIXES = r"^(.*/)?(features|steps)/|\.(feature|py)(::.*)?$"
+_HELP_DETAILS = """\
 examples:
   clusterspec run --profile smoke
   clusterspec run dns certificates/issuance         a category and a feature
@@ -27,7 +27,7 @@ def add(commands: parsing.Commands) -> None:
         "run the specification and your own scenarios against the cluster of an inventory",
         _run,
         *("--inventory", "--kubeconfig", "--context", "--run-dir", "--confirm-target"),
-        more=_MORE,
+        more=_HELP_DETAILS,
     )
     add_selection(parser, "conformance")
     add_suite(parser)
@@ -55,16 +55,22 @@ def add_selection(parser: parsing.Parser, profile: str) -> None:
     """Add the options that select scenarios. ``profile`` is the default profile."""
     parser.passes = True
     parser.set_defaults(usual_profile=profile)
-    what = parser.add_argument(
+    scenarios_argument = parser.add_argument(
         "scenarios",
         nargs="*",
         metavar="SCENARIOS",
         help="ids, categories, features or paths (default: all scenarios of the profile)",
     )
-    parsing.offer_scenarios(what)
-    parser.add_argument("--profile", choices=PROFILES, help=f"the set of scenarios to run (default: {profile})")
-    parser.add_argument("-m", dest="marks", metavar="TAGS", help='select by tags, as in pytest: "smoke and not browser"')
-    parser.add_argument("-k", dest="keywords", metavar="WORDS", help="select by words in scenario names, as in pytest")
+    parsing.offer_scenarios(scenarios_argument)
+    parser.add_argument(
+        "--profile", choices=PROFILES, help=f"the set of scenarios to run (default: {profile})"
+    )
+    parser.add_argument(
+        "-m", dest="marks", metavar="TAGS", help='select by tags, as in pytest: "smoke and not browser"'
+    )
+    parser.add_argument(
+        "-k", dest="keywords", metavar="WORDS", help="select by words in scenario names, as in pytest"
+    )
     parser.add_argument(
         "-n", dest="workers", metavar="NUMBER", help="processes that run scenarios in parallel"
     )
@@ -79,80 +85,80 @@ def add_selection(parser: parsing.Parser, profile: str) -> None:
     check.add_forms(parser)
 
 
-def selection(given: argparse.Namespace) -> list[str]:
+def selection(args: argparse.Namespace) -> list[str]:
     """Translate the options of ``add_selection`` into pytest options."""
-    profile = given.profile or ("all" if given.marks else given.usual_profile)
-    marks = [each for each in (profile, given.marks) if each and each != "all"]
-    valued = {
-        "-m": " and ".join(f"({each})" if len(marks) > 1 else each for each in marks),
-        "-k": given.keywords,
-        "-n": given.workers,
+    profile = args.profile or ("all" if args.marks else args.usual_profile)
+    marks = [mark for mark in (profile, args.marks) if mark and mark != "all"]
+    option_values = {
+        "-m": " and ".join(f"({mark})" if len(marks) > 1 else mark for mark in marks),
+        "-k": args.keywords,
+        "-n": args.workers,
     }
     return [
-        *(word for option, value in valued.items() if value for word in (option, value)),
-        *(f"--fault={each}" for each in given.fault),
-        *(["--without-refresh"] if given.without_refresh else []),
-        *(["--no-report"] if given.no_report else []),
-        *levels(given),
-        *_chosen(given.scenarios),
-        *given.passed,
+        *(word for option, value in option_values.items() if value for word in (option, value)),
+        *(f"--fault={fault}" for fault in args.fault),
+        *(["--without-refresh"] if args.without_refresh else []),
+        *(["--no-report"] if args.no_report else []),
+        *levels(args),
+        *_translate_selectors(args.scenarios),
+        *args.passed,
     ]
 
 
-def levels(given: argparse.Namespace) -> list[str]:
+def levels(args: argparse.Namespace) -> list[str]:
     """Translate ``--strict``, ``--disable`` and ``--verbose`` into pytest options."""
     disabled = frozenset[str]()
-    if getattr(given, "disable", None):
+    if getattr(args, "disable", None):
         from clusterspec.cli.owner import known_reasons
 
-        disabled = known_reasons(given.disable)
+        disabled = known_reasons(args.disable)
     return [
-        *(["--strict-findings"] if getattr(given, "strict", False) else []),
+        *(["--strict-findings"] if getattr(args, "strict", False) else []),
         *(f"--disable-rule={reason}" for reason in sorted(disabled)),
-        *(["--verbosity=1"] if getattr(given, "verbose", False) else []),
+        *(["--verbosity=1"] if getattr(args, "verbose", False) else []),
     ]
 
 
-def _chosen(words: list[str]) -> list[str]:
+def _translate_selectors(words: list[str]) -> list[str]:
     """Translate paths or scenario names for pytest. A local folder `dns` does not shadow that category."""
-    places = [Path(word.partition("::")[0]) for word in words]
+    candidates = [Path(word.partition("::")[0]) for word in words]
     folders = {suites.FEATURES, suites.STEPS}
     files = [
-        each for each in places if each.suffix in {".feature", ".py"} or folders.intersection(each.parts)
+        path for path in candidates if path.suffix in {".feature", ".py"} or folders.intersection(path.parts)
     ]
     if len(files) == len(words):
         return words
     # pytest would collect only the paths, and so miss the other names.
-    return [f"--scenario={re.sub(_AROUND_A_FEATURE, '', word)}" for word in words]
+    return [f"--scenario={re.sub(_FEATURE_PATH_AFFIXES, '', word)}" for word in words]
 
 
-def locate(given: argparse.Namespace) -> None:
+def locate(args: argparse.Namespace) -> None:
     """Set ``inventory`` and ``suite`` from the working folder, if they are not given. Raises ``Failure``."""
-    given.inventory = parsing.inventory_file(given)
-    if given.inventory is None:
+    args.inventory = parsing.inventory_file(args)
+    if args.inventory is None:
         raise Failure(
             f"there is no {suites.INVENTORY} in this folder\n"
             "  to do: pass one with --inventory, or create one with `clusterspec init`; "
             "`clusterspec check` and `clusterspec lab run` need none"
         )
-    if given.suite is None and suites.beside(given.inventory) is None and suites.is_own(Path()):
-        given.suite = Path()
+    if args.suite is None and suites.beside(args.inventory) is None and suites.is_own(Path()):
+        args.suite = Path()
 
 
-def _run(given: argparse.Namespace) -> Answer:
-    locate(given)
-    if given.preflight:
+def _run(args: argparse.Namespace) -> Answer:
+    locate(args)
+    if args.preflight:
         from clusterspec.cli import preflight
 
-        return preflight.tried(given)
+        return preflight.tried(args)
     from clusterspec import paths
     from clusterspec.cli import session
 
-    cache = (given.run_dir or paths.runs(Path.cwd())).absolute() / ".pytest_cache"
+    cache = (args.run_dir or paths.runs(Path.cwd())).absolute() / ".pytest_cache"
     arguments = [
         *("-q", "--no-header"),
-        *session.options_of(given),
-        *([f"--repository={given.repository}"] if given.repository else []),
+        *session.options_of(args),
+        *([f"--repository={args.repository}"] if args.repository else []),
     ]
-    ended = session.run([*arguments, *selection(given)], cache=None if given.no_report else cache)
-    return ended.short_answer if given.short else ended.answer
+    session_result = session.run([*arguments, *selection(args)], cache=None if args.no_report else cache)
+    return session_result.short_answer if args.short else session_result.answer

@@ -17,7 +17,7 @@ from clusterspec.reports import archive, changes, findings, fleet, history, igno
 from clusterspec.reports.model import RED, Incident
 from clusterspec.reports.past import Past
 
-_NEAR = 8
+_MAX_SUGGESTIONS = 8
 """The maximum number of names that an error message suggests."""
 
 
@@ -45,21 +45,21 @@ def answer(arguments: Sequence[str], out: Path, incidents: Callable[[], Sequence
     """
     parser = argparse.ArgumentParser(prog="python -m reports")
     parser.set_defaults(incidents=incidents)
-    names = parser.add_subparsers(required=True)
+    subparsers = parser.add_subparsers(required=True)
     for name, command in COMMANDS.items():
-        own = names.add_parser(name, help=command.help, description=command.help)
-        own.add_argument(
+        subparser = subparsers.add_parser(name, help=command.help, description=command.help)
+        subparser.add_argument(
             "--out", type=Path, default=out, metavar="FOLDER", help="the folder of the saved runs"
         )
-        own.set_defaults(answer=command.answer)
+        subparser.set_defaults(answer=command.answer)
         for argument, options in command.arguments.items():
-            own.add_argument(argument, **options)  # type: ignore[arg-type]
-    chosen = parser.parse_args(arguments)
-    return chosen.answer(chosen)
+            subparser.add_argument(argument, **options)  # type: ignore[arg-type]
+    args = parser.parse_args(arguments)
+    return args.answer(args)
 
 
-def _import(chosen: argparse.Namespace) -> str:
-    return imported(chosen.out, chosen.places)[0]
+def _run_import(args: argparse.Namespace) -> str:
+    return imported(args.out, args.places)[0]
 
 
 def imported(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[str]]:
@@ -67,13 +67,13 @@ def imported(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[st
     new, known = archive.take_in(out, places)
     archive.thin_out(out)
     were = "was" if len(known) == 1 else "were"
-    there = f"; {text.counted(len(known), 'run')} {were} there already" if known else ""
-    return f"{text.counted(len(new), 'run')} imported into {out}{there}.", new, known
+    duplicates_note = f"; {text.counted(len(known), 'run')} {were} there already" if known else ""
+    return f"{text.counted(len(new), 'run')} imported into {out}{duplicates_note}.", new, known
 
 
-def _compare(chosen: argparse.Namespace) -> str:
-    then, now = two_runs(chosen.out, chosen.cluster, chosen.then, chosen.now)
-    return terminal.compared(then, now, _known(chosen), changed_objects(chosen.out, then, now))
+def _run_compare(args: argparse.Namespace) -> str:
+    then, now = two_runs(args.out, args.cluster, args.then, args.now)
+    return terminal.compared(then, now, _index_incidents(args), changed_objects(args.out, then, now))
 
 
 def changed_objects(out: Path, then: Past, now: Past) -> list[str] | None:
@@ -94,23 +94,23 @@ def two_runs(out: Path, cluster: str | None, earlier: str | None, later: str | N
 
     The later run defaults to the newest. The earlier defaults to the last green run, or else the previous run.
     """
-    runs = _newest_target(out, cluster)
-    now = _named(later, runs) if later else runs[0]
+    runs = _list_target_runs(out, cluster)
+    now = _find_run(later, runs) if later else runs[0]
     before = [run for run in runs if run.id < now.id and run.finished and run.comparable(now.selection)]
     green = [run for run in before if run.green]
-    then = _named(earlier, runs) if earlier else next(iter((*green, *before)), None)
+    then = _find_run(earlier, runs) if earlier else next(iter((*green, *before)), None)
     if then is None:
-        raise NoAnswer(_nothing_to_compare(now, [run for run in runs if run.id < now.id]))
+        raise NoAnswer(_explain_missing_baseline(now, [run for run in runs if run.id < now.id]))
     return history.whole(out, then), history.whole(out, now)
 
 
-def _nothing_to_compare(now: Past, earlier: Sequence[Past]) -> str:
+def _explain_missing_baseline(now: Past, earlier: Sequence[Past]) -> str:
     if not earlier:
         return f"There is no run before {now.id}, so there is nothing to compare it with."
     finished = [run for run in earlier if run.finished]
     nearest = next((run for run in finished if run.green), (finished or earlier)[0])
-    why = "ran the same selection of scenarios" if finished else "has finished"
-    return f"No run before {now.id} {why}: name the run to compare with, such as {nearest.id}."
+    reason = "ran the same selection of scenarios" if finished else "has finished"
+    return f"No run before {now.id} {reason}: name the run to compare with, such as {nearest.id}."
 
 
 def differences(then: Past, now: Past, objects: Sequence[str] | None = None) -> dict[str, object]:
@@ -119,10 +119,10 @@ def differences(then: Past, now: Past, objects: Sequence[str] | None = None) -> 
     return {
         "then": then.id,
         "now": now.id,
-        "broke": [{"id": each, "cause": now.causes.get(each) or None} for each in broke],
+        "broke": [{"id": scenario, "cause": now.causes.get(scenario) or None} for scenario in broke],
         "recovered": list(changes.turned(then.verdicts, now.verdicts, green=True)),
-        "new": [each for each in now.verdicts if each not in then.verdicts],
-        "removed": [each for each in then.verdicts if each not in now.verdicts],
+        "new": [scenario for scenario in now.verdicts if scenario not in then.verdicts],
+        "removed": [scenario for scenario in then.verdicts if scenario not in now.verdicts],
         "versions": list(changes.differing(then.versions, now.versions)),
         "inventory": list(changes.differing(then.settings, now.settings)),
         "cluster": list(changes.edited(then.objects, now.objects) if objects is None else objects),
@@ -130,8 +130,8 @@ def differences(then: Past, now: Past, objects: Sequence[str] | None = None) -> 
     }
 
 
-def _fleet(chosen: argparse.Namespace) -> str:
-    return str(write_fleet(chosen.out, _known(chosen)))
+def _run_fleet(args: argparse.Namespace) -> str:
+    return str(write_fleet(args.out, _index_incidents(args)))
 
 
 def write_fleet(out: Path, incidents: Mapping[str, Incident]) -> Path:
@@ -142,70 +142,68 @@ def write_fleet(out: Path, incidents: Mapping[str, Incident]) -> Path:
     return out / fleet.PAGE
 
 
-def _rights(chosen: argparse.Namespace) -> str:
-    run = store.load(store.find(chosen.run or chosen.out))
-    if chosen.save:
+def _run_rights(args: argparse.Namespace) -> str:
+    run = store.load(store.find(args.run or args.out))
+    if args.save:
         rights.save(run)
         return str(rights.FOLDER)
-    return rights.manifest(
-        rights.of_profile(rights.of_run(run), chosen.profile), rights.secrets(run.settings)
-    )
+    return rights.manifest(rights.of_profile(rights.of_run(run), args.profile), rights.secrets(run.settings))
 
 
-def _why(chosen: argparse.Namespace) -> str:
-    return terminal.explained(*story(chosen.out, chosen.cluster, chosen.scenario), _known(chosen))
+def _run_why(args: argparse.Namespace) -> str:
+    return terminal.explained(*story(args.out, args.cluster, args.scenario), _index_incidents(args))
 
 
 def story(out: Path, cluster: str | None, words: str) -> tuple[str, list[Past], Mapping[str, Any]]:
     """Return a scenario's id, its cluster's runs, and its last red run's results. Raises ``NoAnswer``."""
-    runs = _newest_target(out, cluster)
-    titles = {name: title for each in reversed(runs) for name, title in each.names.items()}
-    scenario = _meant(words, titles)
-    seen = [each for each in runs if scenario in each.verdicts]
-    red = next((each for each in seen if each.verdicts[scenario] in RED), seen[0])
+    runs = _list_target_runs(out, cluster)
+    titles = {name: title for run in reversed(runs) for name, title in run.names.items()}
+    scenario = _resolve_scenario(words, titles)
+    runs_with_scenario = [run for run in runs if scenario in run.verdicts]
+    red = next((run for run in runs_with_scenario if run.verdicts[scenario] in RED), runs_with_scenario[0])
     return scenario, runs, history.document(out / "runs" / red.id)
 
 
-def _known(chosen: argparse.Namespace) -> dict[str, Incident]:
-    return {each.slug: each for each in chosen.incidents()}
+def _index_incidents(args: argparse.Namespace) -> dict[str, Incident]:
+    return {incident.slug: incident for incident in args.incidents()}
 
 
-def _newest_target(out: Path, cluster: str | None) -> list[Past]:
+def _list_target_runs(out: Path, cluster: str | None) -> list[Past]:
     """Return the runs of the named or most recently tested cluster, newest first, except fault injections."""
 
-    def question(index: history.History) -> list[Past]:
-        for each in index.latest():
-            if cluster in {None, each.cluster}:
-                return [one for one in index.runs(each.cluster, each.target) if not one.faults]
+    def query(index: history.History) -> list[Past]:
+        for latest in index.latest():
+            if cluster in {None, latest.cluster}:
+                return [run for run in index.runs(latest.cluster, latest.target) if not run.faults]
         return []
 
-    if runs := history.consult(out, question):
+    if runs := history.consult(out, query):
         return runs
     where = f" of the cluster {cluster}" if cluster else ""
     raise NoAnswer(f"{out} has no run{where}.")
 
 
-def _named(name: str, runs: Sequence[Past]) -> Past:
+def _find_run(name: str, runs: Sequence[Past]) -> Past:
     """Return the newest run whose id starts with ``name``. A date may contain hyphens."""
-    wanted = Path(name).name.replace("-", "", 2) if name[4:5] == "-" else Path(name).name
-    if found := next((each for each in runs if each.id.startswith(wanted)), None):
-        return found
+    prefix = Path(name).name.replace("-", "", 2) if name[4:5] == "-" else Path(name).name
+    if match := next((run for run in runs if run.id.startswith(prefix)), None):
+        return match
     raise NoAnswer(
-        f"No run is named {name}. The latest are {text.listed([each.id for each in runs[:_NEAR]])}."
+        f"No run is named {name}. The latest are {text.listed([run.id for run in runs[:_MAX_SUGGESTIONS]])}."
     )
 
 
-def _meant(words: str, titles: Mapping[str, str]) -> str:
+def _resolve_scenario(words: str, titles: Mapping[str, str]) -> str:
     """Resolve an exact scenario id, or words that match the id or title of exactly one scenario."""
     if words in titles:
         return words
-    found = [name for name, title in titles.items() if words.lower() in f"{name} {title}".lower()]
-    if len(found) == 1:
-        return found[0]
-    near = found or difflib.get_close_matches(words, titles, _NEAR, 0.5)
-    why = f"{text.counted(len(found), 'scenario')} match" if found else "No scenario matches"
-    meant = f" Did you mean {text.listed(near, _NEAR)}?" if near else ""
-    raise NoAnswer(f"{why} “{words}”.{meant}")
+    matches = [name for name, title in titles.items() if words.lower() in f"{name} {title}".lower()]
+    if len(matches) == 1:
+        return matches[0]
+    candidates = matches or difflib.get_close_matches(words, titles, _MAX_SUGGESTIONS, 0.5)
+    reason = f"{text.counted(len(matches), 'scenario')} match" if matches else "No scenario matches"
+    suggestion = f" Did you mean {text.listed(candidates, _MAX_SUGGESTIONS)}?" if candidates else ""
+    raise NoAnswer(f"{reason} “{words}”.{suggestion}")
 
 
 _CLUSTER: Mapping[str, Mapping[str, object]] = {
@@ -215,13 +213,19 @@ COMMANDS: Mapping[str, Command] = {
     "compare": Command(
         "Show what changed between two runs.",
         {
-            "then": {"nargs": "?", "metavar": "A", "help": "id or date of a run (default: the last green one)"},
+            "then": {
+                "nargs": "?",
+                "metavar": "A",
+                "help": "id or date of a run (default: the last green one)",
+            },
             "now": {"nargs": "?", "metavar": "B", "help": "id or date of a later run (default: the newest)"},
             **_CLUSTER,
         },
-        _compare,
+        _run_compare,
     ),
-    "fleet": Command("Write a page with one row for each cluster whose runs are in the folder.", {}, _fleet),
+    "fleet": Command(
+        "Write a page with one row for each cluster whose runs are in the folder.", {}, _run_fleet
+    ),
     "import": Command(
         "Import runs that were recorded elsewhere into the history.",
         {
@@ -232,20 +236,28 @@ COMMANDS: Mapping[str, Command] = {
                 "help": "a run, or a folder that contains runs",
             }
         },
-        _import,
+        _run_import,
     ),
     "rights": Command(
         "Print a least-privilege RBAC manifest for a profile, based on a saved run.",
         {
-            "run": {"nargs": "?", "type": Path, "metavar": "RUN", "help": "a run's folder (default: the newest run)"},
+            "run": {
+                "nargs": "?",
+                "type": Path,
+                "metavar": "RUN",
+                "help": "a run's folder (default: the newest run)",
+            },
             "--profile": {"choices": rights.PROFILES, "default": rights.PROFILES[0]},
             "--save": {"action": "store_true", "help": "update deploy/rbac from the run"},
         },
-        _rights,
+        _run_rights,
     ),
     "why": Command(
         "Show why a scenario is red: its history, its causes, and the command that reproduces it.",
-        {"scenario": {"metavar": "SCENARIO", "help": "the scenario's id, or words from its name"}, **_CLUSTER},
-        _why,
+        {
+            "scenario": {"metavar": "SCENARIO", "help": "the scenario's id, or words from its name"},
+            **_CLUSTER,
+        },
+        _run_why,
     ),
 }

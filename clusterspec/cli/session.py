@@ -15,7 +15,7 @@ from clusterspec import suites
 from clusterspec.cli.output import Answer, Failure, Status
 from clusterspec.cli.verdict import status_of
 
-_PASSED = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
+_FORWARDED_OPTIONS = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,9 +46,9 @@ class Ended:
         return Answer(data={**self.results.get("brief", {}), **page}, status=self.status, compact=True)
 
 
-def options_of(given: argparse.Namespace) -> list[str]:
+def options_of(args: argparse.Namespace) -> list[str]:
     """Translate the shared command-line options into pytest options."""
-    values = {name: getattr(given, name, None) for name in _PASSED}
+    values = {name: getattr(args, name, None) for name in _FORWARDED_OPTIONS}
     return [f"--{name.replace('_', '-')}={value}" for name, value in values.items() if value is not None]
 
 
@@ -61,15 +61,15 @@ def run(arguments: Sequence[str], *, cache: Path | None = None, plugins: Sequenc
         Failure: the run is refused, or an option or a file is wrong.
 
     """
-    watcher = _Watcher()
-    caching = ("-o", f"cache_dir={cache}") if cache else suites.NO_CACHE
-    code = pytest.main([*suites.pytest_options(), *caching, *arguments], plugins=[watcher, *plugins])
-    status = watcher.status or _status(code, watcher.results)
+    collector = _ResultCollector()
+    cache_options = ("-o", f"cache_dir={cache}") if cache else suites.NO_CACHE
+    code = pytest.main([*suites.pytest_options(), *cache_options, *arguments], plugins=[collector, *plugins])
+    status = collector.status or _get_exit_status(code, collector.results)
     is_empty = code == pytest.ExitCode.NO_TESTS_COLLECTED
-    return Ended(status, watcher.folder, watcher.results, watcher.pinned, is_empty)
+    return Ended(status, collector.folder, collector.results, collector.pinned, is_empty)
 
 
-def _status(code: int, results: dict[str, Any]) -> Status:
+def _get_exit_status(code: int, results: dict[str, Any]) -> Status:
     """Derive the status of a run that was not refused or interrupted from pytest's exit code and results."""
     if code == pytest.ExitCode.OK:
         return Status.OK
@@ -81,7 +81,7 @@ def _status(code: int, results: dict[str, Any]) -> Status:
     return (status_of(results) or Status.RED) if results.get("scenarios") else Status.USAGE
 
 
-class _Watcher:
+class _ResultCollector:
     """A plugin that captures the results, because ``--no-report`` deletes them before pytest returns."""
 
     def __init__(self) -> None:
@@ -110,7 +110,7 @@ class _Watcher:
         if config.stash.get(target.REFUSED, False):
             self.status = Status.REFUSED
         self.pinned = config.stash.get(pins.WRITTEN, self.pinned)
-        chosen = config.stash.get(options.SETTINGS, None)
-        if chosen is not None and (file := chosen.folder / store.RESULTS_FILE).is_file():
+        settings = config.stash.get(options.SETTINGS, None)
+        if settings is not None and (file := settings.folder / store.RESULTS_FILE).is_file():
             self.results = json.loads(file.read_bytes())
-            self.folder = chosen.folder if chosen.keeps_report else None
+            self.folder = settings.folder if settings.keeps_report else None

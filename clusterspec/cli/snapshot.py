@@ -9,7 +9,7 @@ from pathlib import Path
 from clusterspec.cli import check, parsing
 from clusterspec.cli.output import Answer, Failure
 
-_MORE = """\
+_HELP_DETAILS = """\
 `clusterspec check --snapshot FILE` checks the file on any machine. The file contains names, labels, statuses, warning
 Events and the last log lines of failing containers. Secrets are reduced to their key names, and other free-form
 values to hosts and ports."""
@@ -21,9 +21,9 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "snapshot",
         "save the cluster's objects to a file, without secrets",
-        _snapshot,
+        _run_snapshot,
         *("--kubeconfig", "--context"),
-        more=_MORE,
+        more=_HELP_DETAILS,
     )
     parser.add_argument(
         "file",
@@ -36,7 +36,7 @@ def add(commands: parsing.Commands) -> None:
     check.add_scope(parser, secrets="keys")
 
 
-def _snapshot(given: argparse.Namespace) -> Answer:
+def _run_snapshot(args: argparse.Namespace) -> Answer:
     from clusterspec import health
     from clusterspec.discovery.scope import as_far_as_visible
     from clusterspec.probes.cluster.kubeapi import Api
@@ -44,25 +44,25 @@ def _snapshot(given: argparse.Namespace) -> Answer:
     from clusterspec.provisioning import kubeconfig, vantages
     from clusterspec.text import clean, counted, listed
 
-    file: Path = given.file
+    file: Path = args.file
     if str(file) == "-":
         raise Failure("a snapshot cannot be written to standard output: name a file")
     if file.is_dir() or not file.parent.is_dir():
         raise Failure(
             f"{file} cannot be written: {'it is a folder' if file.is_dir() else 'its folder does not exist'}"
         )
-    access = kubeconfig.find(given.kubeconfig, given.context)
+    access = kubeconfig.find(args.kubeconfig, args.context)
     api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
-    take = partial(health.take, api, secrets=given.secrets or "keys", logs=not given.no_logs)
-    taken, notes = as_far_as_visible(take, api, access.path, given.namespace or "")
-    health.save(taken, file)
-    counts = {"object": len(taken.objects), "warning": len(taken.warnings), "log": len(taken.logs)}
+    take_snapshot = partial(health.take, api, secrets=args.secrets or "keys", logs=not args.no_logs)
+    snapshot, notes = as_far_as_visible(take_snapshot, api, access.path, args.namespace or "")
+    health.save(snapshot, file)
+    counts = {"object": len(snapshot.objects), "warning": len(snapshot.warnings), "log": len(snapshot.logs)}
     lines = [
-        *(f"note: {one}" for one in notes),
-        *([f"not read: {listed(sorted(taken.unread))}"] if taken.unread else ()),
+        *(f"note: {note}" for note in notes),
+        *([f"not read: {listed(sorted(snapshot.unread))}"] if snapshot.unread else ()),
         f"saved {listed([counted(number, noun) for noun, number in counts.items()])} of {access.cluster_name}: {file}",
     ]
-    data = {"file": str(file), "namespace": taken.namespace or None, "unread": taken.unread}
+    data = {"file": str(file), "namespace": snapshot.namespace or None, "unread": snapshot.unread}
     return Answer(
         "\n".join(map(clean, lines)), data | {f"{noun}s": number for noun, number in counts.items()}
     )

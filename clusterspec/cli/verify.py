@@ -8,7 +8,7 @@ import shutil
 from clusterspec.cli import check, parsing, run
 from clusterspec.cli.output import Answer, Failure
 
-_MORE = """\
+_HELP_DETAILS = """\
 Waits until Flux or Argo CD has applied the revision and the rollouts have finished, then checks the cluster.
 The result is red only for problems that are new since the last saved run, and unknown if the cluster has not settled.
 
@@ -23,9 +23,9 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "verify",
         "check whether a commit or a command has broken anything; needs no inventory",
-        _verify,
+        _run_verify,
         *("--inventory", "--kubeconfig", "--context", "--run-dir"),
-        more=_MORE,
+        more=_HELP_DETAILS,
     )
     parser.passes = True
     parser.passed_for = "put the command to verify after --"
@@ -70,26 +70,28 @@ def add(commands: parsing.Commands) -> None:
     check.add_forms(parser)
 
 
-def _verify(given: argparse.Namespace) -> Answer:
-    named, given.inventory = given.inventory, parsing.inventory_file(given)
-    given.inventory_is_implied = given.inventory is not None and named is None
-    if given.passed and not shutil.which(given.passed[0]):
-        raise Failure(f"there is no program {given.passed[0]}")
-    if given.commit_status is not None and not given.revision:
+def _run_verify(args: argparse.Namespace) -> Answer:
+    explicit_inventory, args.inventory = args.inventory, parsing.inventory_file(args)
+    args.inventory_is_implied = args.inventory is not None and explicit_inventory is None
+    if args.passed and not shutil.which(args.passed[0]):
+        raise Failure(f"there is no program {args.passed[0]}")
+    if args.commit_status is not None and not args.revision:
         raise Failure("--commit-status needs the commit: pass it with --revision")
-    if given.ca_file and not given.network:
+    if args.ca_file and not args.network:
         raise Failure("--ca-file requires --network")
-    needing = [name for name in ("notify", "suite") if getattr(given, name)]
-    needing += ["profile"] if given.profile not in {None, "none"} else []
-    if needing and given.inventory is None:
-        raise Failure(f"--{needing[0]} needs an inventory: pass one with --inventory")
-    if given.all_scenarios and given.inventory is None and given.network != check.ALL:
+    inventory_options = [name for name in ("notify", "suite") if getattr(args, name)]
+    inventory_options += ["profile"] if args.profile not in {None, "none"} else []
+    if inventory_options and args.inventory is None:
+        raise Failure(f"--{inventory_options[0]} needs an inventory: pass one with --inventory")
+    if args.all_scenarios and args.inventory is None and args.network != check.ALL:
         raise Failure("--all-scenarios needs --network, or an inventory")
     from clusterspec.cli import verifying
     from clusterspec.inventory.load import describes_cluster
 
     # A file that only tunes the checks is read for that purpose, and must not start a run of scenarios.
-    needs_inventory = named or needing or (given.all_scenarios and given.network != check.ALL)
-    if given.inventory and not (needs_inventory or describes_cluster(given.inventory)):
-        given.inventory, given.inventory_is_implied = None, False
-    return verifying.answer(given)
+    needs_inventory = (
+        explicit_inventory or inventory_options or (args.all_scenarios and args.network != check.ALL)
+    )
+    if args.inventory and not (needs_inventory or describes_cluster(args.inventory)):
+        args.inventory, args.inventory_is_implied = None, False
+    return verifying.answer(args)

@@ -50,7 +50,7 @@ _STATES: dict[str, State] = {"green": "success", "red": "failure", "unknown": "e
 
 
 @dataclass(frozen=True, slots=True)
-class _Order:
+class _VerifyRequest:
     """The validated command-line options."""
 
     given: argparse.Namespace
@@ -60,24 +60,22 @@ class _Order:
     forge: Forge | None
 
     @classmethod
-    def of(cls, given: argparse.Namespace) -> _Order:
-        if given.repository and not given.repository.is_dir():
-            raise Failure(f"--repository {given.repository} is not a folder")
-        history = History(given.repository or Path.cwd())
-        if given.repository and not history.resolved("HEAD"):
-            raise Failure(f"--repository {given.repository} is not a Git checkout")
-        target = Target.named(given.revision, history) if given.revision is not None else None
-        forge = None if given.commit_status is None else Forge.of(given.commit_status, os.environ)
+    def of(cls, args: argparse.Namespace) -> _VerifyRequest:
+        if args.repository and not args.repository.is_dir():
+            raise Failure(f"--repository {args.repository} is not a folder")
+        history = History(args.repository or Path.cwd())
+        if args.repository and not history.resolved("HEAD"):
+            raise Failure(f"--repository {args.repository} is not a Git checkout")
+        target = Target.named(args.revision, history) if args.revision is not None else None
+        forge = None if args.commit_status is None else Forge.of(args.commit_status, os.environ)
         if forge and target and not target.is_whole:
             raise Failure("--commit-status needs the full commit SHA, or a checkout that has it")
-        inventory = cluster.described(given, given.inventory) if given.inventory else None
-        if given.notify and inventory:
+        inventory = cluster.described(args, args.inventory) if args.inventory else None
+        if args.notify and inventory:
             extras.require("nightly")
             if not (inventory.nightly.notifications or inventory.nightly.issues):
-                raise Failure(
-                    f"--notify needs nightly.notifications or [nightly.issues] in {given.inventory}"
-                )
-        return cls(given, inventory, history, target, forge)
+                raise Failure(f"--notify needs nightly.notifications or [nightly.issues] in {args.inventory}")
+        return cls(args, inventory, history, target, forge)
 
     def set_status(self, cluster_name: str, state: State, description: str) -> Iterator[str]:
         """Set the commit status, and yield a note if that fails.
@@ -87,78 +85,85 @@ class _Order:
         try:
             if self.forge and self.target:
                 self.forge.set(self.target.commit, cluster_name, state, description)
-        except NotDelivered as why:
-            if state == "pending" and isinstance(why, Rejected):
-                raise Failure(f"the commit status cannot be set: {why}") from None
-            yield f"The commit status was not set to {state}: {why}."
+        except NotDelivered as error:
+            if state == "pending" and isinstance(error, Rejected):
+                raise Failure(f"the commit status cannot be set: {error}") from None
+            yield f"The commit status was not set to {state}: {error}."
 
 
-def answer(given: argparse.Namespace) -> Answer:
+def answer(args: argparse.Namespace) -> Answer:
     """Verify the change, set the commit status, send notifications and return the result."""
-    order = _Order.of(given)
-    stated, inventory = owner.of(given, given.inventory or Path(INVENTORY)), order.inventory
-    ca_file = (inventory and inventory.cluster.ca_file) or stated.ca_file
-    with checking.prepared(given, ca_file) as (redactor, roots), garbage.rarely_collected():
+    request = _VerifyRequest.of(args)
+    settings, inventory = owner.of(args, args.inventory or Path(INVENTORY)), request.inventory
+    ca_file = (inventory and inventory.cluster.ca_file) or settings.ca_file
+    with checking.prepared(args, ca_file) as (redactor, ca_bundle), garbage.rarely_collected():
         access = (
-            credentials.access(inventory) if inventory else kubeconfig.find(given.kubeconfig, given.context)
+            credentials.access(inventory) if inventory else kubeconfig.find(args.kubeconfig, args.context)
         )
         if not inventory:
             labs.Guard(access).admit(LocalVantage("workstation"))  # before a commit status is set
-        if given.passed:
-            _require_one_cluster(given, access)
+        if args.passed:
+            _require_one_cluster(args, access)
         if not all(file.is_file() for file in access.files):
-            given.kubeconfig = access.path  # the scenarios cannot read a pipe again
+            args.kubeconfig = access.path  # the scenarios cannot read a pipe again
         name = inventory.cluster.name if inventory else access.cluster_name
-        notes = [*order.set_status(name, "pending", "waiting for the cluster to settle")]
+        notes = [*request.set_status(name, "pending", "waiting for the cluster to settle")]
         try:
-            acme_roots = inventory.public_roots if inventory and not given.ca_file else None
-            check = Check(given, stated, access, redactor, acme_roots or roots)
-            found, page = _verified(order, check)
+            acme_roots = inventory.public_roots if inventory and not args.ca_file else None
+            check = Check(args, settings, access, redactor, acme_roots or ca_bundle)
+            verification, page = _verify_change(request, check)
         except BaseException as error:
             # The text of an error may name addresses of the cluster, and a repository may be public.
-            why = (
+            reason = (
                 "interrupted"
                 if isinstance(error, KeyboardInterrupt)
                 else "no verdict: see the log of the job"
             )
-            for note in order.set_status(name, "error", why):
+            for note in request.set_status(name, "error", reason):
                 print(note, file=sys.stderr)
             raise
-    notes += order.set_status(name, _STATES[found.colour], found.summary)
-    if given.notify and inventory:
+    notes += request.set_status(name, _STATES[verification.colour], verification.summary)
+    if args.notify and inventory:
         from clusterspec.verify.notifications import announce
 
-        key = partial(credentials.secret, inventory, read_secret=partial(credentials.read_secret, check.api))
-        notes += announce(inventory, found, "\n".join(_lines(found, console.Style())), key)
-    found = replace(found, notes=(*found.notes, *notes))
-    lines = _lines(found, console.Style.of(sys.stdout, verbose=given.verbose))
+        read_credential = partial(
+            credentials.secret, inventory, read_secret=partial(credentials.read_secret, check.api)
+        )
+        notes += announce(
+            inventory,
+            verification,
+            "\n".join(_format_verification(verification, console.Style())),
+            read_credential,
+        )
+    verification = replace(verification, notes=(*verification.notes, *notes))
+    lines = _format_verification(verification, console.Style.of(sys.stdout, verbose=args.verbose))
     lines += [check_result.line_of_report(page)] if page else []
-    data = {**found.document(), **({"report": str(page)} if page else {})}
-    return Answer("\n".join(lines), data, _STATUS[found.colour], compact=given.short)
+    data = {**verification.document(), **({"report": str(page)} if page else {})}
+    return Answer("\n".join(lines), data, _STATUS[verification.colour], compact=args.short)
 
 
-def _require_one_cluster(given: argparse.Namespace, access: kubeconfig.Kubeconfig) -> None:
-    command.require_same_cluster(given.passed, access, os.environ)
+def _require_one_cluster(args: argparse.Namespace, access: kubeconfig.Kubeconfig) -> None:
+    command.require_same_cluster(args.passed, access, os.environ)
     # An inventory that happens to be in the working directory must not redirect a command to another cluster.
-    if getattr(given, "inventory_is_implied", False) and not (given.kubeconfig or given.context):
-        command.require_current_cluster(access, given.inventory)
+    if getattr(args, "inventory_is_implied", False) and not (args.kubeconfig or args.context):
+        command.require_current_cluster(access, args.inventory)
 
 
-def _lines(found: Verification, style: console.Style) -> list[str]:
-    passes = "; ".join(filter(None, (found.observed, found.passes)))
-    verdict_line = [*style.paragraph(f"{found.colour}: {passes}", found.colour, "")]
-    before = console.lines(replace(found, passes=passes), style)[: -len(verdict_line)]
-    remarks = [line for remark in found.remarks() for line in style.paragraph(remark, "", "")]
+def _format_verification(verification: Verification, style: console.Style) -> list[str]:
+    passes = "; ".join(filter(None, (verification.observed, verification.passes)))
+    verdict_line = [*style.paragraph(f"{verification.colour}: {passes}", verification.colour, "")]
+    before = console.lines(replace(verification, passes=passes), style)[: -len(verdict_line)]
+    remarks = [line for remark in verification.remarks() for line in style.paragraph(remark, "", "")]
     return [*before, *remarks, *([""] if remarks else ()), *verdict_line]
 
 
-def _verified(order: _Order, check: Check) -> tuple[Verification, Path | None]:
+def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification, Path | None]:
     """Return the verdict and the HTML report of the last run on which it is based."""
-    given = order.given
+    args = request.given
     poll = Poller(check.api, check.namespace)
-    _require_gitops(order, poll)
-    before, failed = _around_command(order, check) if given.passed else (None, "")
-    target = order.target or (None if before else Target.pushed(delivery.sources(poll()), order.history))
+    _require_gitops(request, poll)
+    before, command_error = _run_with_baseline(request, check) if args.passed else (None, "")
+    target = request.target or (None if before else Target.pushed(delivery.sources(poll()), request.history))
     baseline = Baseline(check.out, check.access.cluster_name, target, before)
     watch = Watch(
         Cluster(poll, check.take),
@@ -166,12 +171,17 @@ def _verified(order: _Order, check: Check) -> tuple[Verification, Path | None]:
         baseline.compare,
         check.owner.accepted,
         any_start=bool(before),
-        history=order.history,
+        history=request.history,
     )
-    look = watch.settle(given.timeout, _progress(), _load_clients if given.network else None)
+    observation = watch.settle(
+        args.timeout, _make_progress_printer(), _load_clients if args.network else None
+    )
     with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
-        return _judged(
-            order, check, verdict.Evidence(look, (), (), order.history, target, failed), Path(folder)
+        return _evaluate_change(
+            request,
+            check,
+            verdict.Evidence(observation, (), (), request.history, target, command_error),
+            Path(folder),
         )
 
 
@@ -181,59 +191,65 @@ def _load_clients() -> None:
         importlib.import_module(f"clusterspec.{name}")
 
 
-def _judged(
-    order: _Order, check: Check, evidence: verdict.Evidence, folder: Path
+def _evaluate_change(
+    request: _VerifyRequest, check: Check, evidence: verdict.Evidence, folder: Path
 ) -> tuple[Verification, Path | None]:
     """Run the network checks, save the run, and run the scenarios. ``folder`` is for temporary files."""
-    given, look = order.given, evidence.look
-    comparison = look.comparison
-    asked, draft = _asked(order, check, look, folder) if given.network and look.is_final else ((), None)
+    args, observation = request.given, evidence.look
+    comparison = observation.comparison
+    network_scenarios, draft = (
+        _check_network(request, check, observation, folder)
+        if args.network and observation.is_final
+        else ((), None)
+    )
     facts = {COMPARED_WITH: comparison.earlier.run.id if comparison.earlier else NO_RUN}
     facts |= {VERIFIED: evidence.target.commit} if evidence.target else {}
-    recorded = check.record(look.snapshot, comparison.now, asked, version=check.version(), facts=facts)
+    recorded = check.record(
+        observation.snapshot, comparison.now, network_scenarios, version=check.version(), facts=facts
+    )
     evidence = replace(
         evidence, digests=[digest(recorded.run, recorded.judged)], scenarios=recorded.run.scenarios
     )
-    found = verdict.decide(evidence)
+    verification = verdict.decide(evidence)
     # After a red check the scenarios would only wait for their timeouts.
-    goes_on = found.colour == "green" or (given.all_scenarios and look.is_final)
+    should_continue = verification.colour == "green" or (args.all_scenarios and observation.is_final)
     # A commit or a command may change what is not read, such as the value of a Secret.
-    may_differ = _may_differ(comparison) or evidence.target or given.passed
-    inventory = order.inventory if may_differ and given.profile != "none" else None
-    if not (goes_on and (inventory or draft)):
-        return found, recorded.page
+    may_differ = _may_differ(comparison) or evidence.target or args.passed
+    inventory = request.inventory if may_differ and args.profile != "none" else None
+    if not (should_continue and (inventory or draft)):
+        return verification, recorded.page
     from clusterspec.cli import drafted, verifying_scenarios
     from clusterspec.runner.promises import Promises
 
-    ran = verifying_scenarios.Ran()
+    scenario_run = verifying_scenarios.Ran()
     if inventory:
-        ran = verifying_scenarios.of_inventory(given, inventory, comparison, folder)
+        scenario_run = verifying_scenarios.of_inventory(args, inventory, comparison, folder)
     elif draft:
-        handover = drafted.handover(check, look.snapshot, comparison.now, asked)
-        ran = verifying_scenarios.of_draft(given, draft, handover, comparison, folder)
-    evidence = replace(evidence, left_out=ran.left_out)
-    if ran.run is None:
+        handover = drafted.handover(check, observation.snapshot, comparison.now, network_scenarios)
+        scenario_run = verifying_scenarios.of_draft(args, draft, handover, comparison, folder)
+    evidence = replace(evidence, left_out=scenario_run.left_out)
+    if scenario_run.run is None:
         return verdict.decide(evidence), recorded.page
     evidence = replace(
         evidence,
-        digests=[*evidence.digests, digest(ran.run, judge(ran.run))],
-        scenarios=(*evidence.scenarios, *ran.run.scenarios),
-        starts=Promises(comparison.now, ran.run.settings, comparison.before).starts,
+        digests=[*evidence.digests, digest(scenario_run.run, judge(scenario_run.run))],
+        scenarios=(*evidence.scenarios, *scenario_run.run.scenarios),
+        starts=Promises(comparison.now, scenario_run.run.settings, comparison.before).starts,
     )
-    return verdict.decide(evidence), store.run_folder(check.out, ran.run.id) / PAGE
+    return verdict.decide(evidence), store.run_folder(check.out, scenario_run.run.id) / PAGE
 
 
 def _may_differ(comparison: Comparison) -> bool:
     return comparison.before is None or bool(comparison.differences)
 
 
-def _asked(
-    order: _Order, check: Check, look: Look, folder: Path
+def _check_network(
+    request: _VerifyRequest, check: Check, observation: Look, folder: Path
 ) -> tuple[tuple[Scenario, ...], Drafted | None]:
     """Run the website and alert checks, and discover a temporary inventory in parallel if one is needed."""
     from clusterspec.verify import websites
 
-    given, earlier = order.given, look.comparison.earlier
+    args, earlier = request.given, observation.comparison.earlier
     served = earlier.last_result(promises.STILL_SERVED) if earlier else None
     check.keep_lists()
 
@@ -243,39 +259,43 @@ def _asked(
         return Drafted.of(check, folder)
 
     has_scenarios = (
-        given.network == ALL and given.profile != "none" and not (order.inventory or check.namespace)
+        args.network == ALL and args.profile != "none" and not (request.inventory or check.namespace)
     )
-    with ThreadPoolExecutor() as meanwhile:
-        alerts = meanwhile.submit(check.alerts, look.snapshot)
-        drafting = meanwhile.submit(draft) if has_scenarios and _may_differ(look.comparison) else None
-        asked = websites.settled(look, partial(check.websites_since, look.snapshot, served), _progress())
-        return (*asked, alerts.result()), drafting.result() if drafting else None
+    with ThreadPoolExecutor() as executor:
+        alerts = executor.submit(check.alerts, observation.snapshot)
+        draft_future = (
+            executor.submit(draft) if has_scenarios and _may_differ(observation.comparison) else None
+        )
+        network_scenarios = websites.settled(
+            observation, partial(check.websites_since, observation.snapshot, served), _make_progress_printer()
+        )
+        return (*network_scenarios, alerts.result()), draft_future.result() if draft_future else None
 
 
-def _require_gitops(order: _Order, poll: Poller) -> None:
-    if order.target is None or order.given.passed or delivery.sources(poll()):
+def _require_gitops(request: _VerifyRequest, poll: Poller) -> None:
+    if request.target is None or request.given.passed or delivery.sources(poll()):
         return
-    why = f"; the user may not list {text.listed(sorted(poll.forbidden))}" if poll.forbidden else ""
+    reason = f"; the user may not list {text.listed(sorted(poll.forbidden))}" if poll.forbidden else ""
     raise Failure(
-        f"--revision needs a Flux Kustomization or an Argo CD Application, but none was found{why}\n"
+        f"--revision needs a Flux Kustomization or an Argo CD Application, but none was found{reason}\n"
         "  to do: leave it out, or verify a command: clusterspec verify -- kubectl apply …"
     )
 
 
-def _around_command(order: _Order, check: Check) -> tuple[Earlier, str]:
+def _run_with_baseline(request: _VerifyRequest, check: Check) -> tuple[Earlier, str]:
     """Record a baseline, then run the command. Return the baseline and the command's error, if any."""
-    identity = (order.inventory.cluster.identity if order.inventory else None) or command.query_identity(
+    identity = (request.inventory.cluster.identity if request.inventory else None) or command.query_identity(
         check.access
     )
     snapshot, fingerprint = check.take()
-    asked = (*check.websites(snapshot), check.alerts(snapshot)) if order.given.network else ()
-    recorded = check.record(snapshot, fingerprint, asked, version=check.version())
+    network_scenarios = (*check.websites(snapshot), check.alerts(snapshot)) if request.given.network else ()
+    recorded = check.record(snapshot, fingerprint, network_scenarios, version=check.version())
     earlier = Earlier(recorded.run, fingerprint, tuple(store.folders(check.out)))
     sys.stdout.flush()
-    return earlier, command.run(order.given.passed, check.access, identity)
+    return earlier, command.run(request.given.passed, check.access, identity)
 
 
-def _progress() -> Progress:
+def _make_progress_printer() -> Progress:
     """Return a callback that prints each new reason to wait, so that a CI log shows where the time went."""
     printed = set[str]()
 

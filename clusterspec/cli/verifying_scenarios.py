@@ -27,10 +27,10 @@ from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
 
 _SLOW_SECONDS = 40
-_SLOW_SECONDS_IN_A_ROW = 10
+_SERIAL_SLOW_SECONDS = 10
 """The lower threshold for a temporary inventory, whose scenarios run serially."""
 _PROGRESS_SECONDS = 5.0
-_BY_THE_OPTION = "--all-scenarios runs them"
+_ALL_SCENARIOS_HINT = "--all-scenarios runs them"
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,36 +41,34 @@ class Ran:
     left_out: tuple[NotJudged, ...] = ()
 
 
-def of_inventory(
-    given: argparse.Namespace, inventory: Inventory, comparison: Comparison, folder: Path
-) -> Ran:
+def of_inventory(args: argparse.Namespace, inventory: Inventory, comparison: Comparison, folder: Path) -> Ran:
     """Run an inventory's affected scenarios in parallel. ``folder`` is for temporary files."""
-    run.locate(given)
+    run.locate(args)
     # Most scenarios only wait, so the CPU count does not matter.
     workers = "auto" if inventory.cluster.provider == "lab" else places.ON_A_CLUSTER
     options = [
-        *("-m", f"{given.profile or 'conformance'} and not health"),
+        *("-m", f"{args.profile or 'conformance'} and not health"),
         *(f"--numprocesses={workers}", "--with-websites"),
-        *session.options_of(given),
-        *run.levels(given),
+        *session.options_of(args),
+        *run.levels(args),
     ]
-    return _ran(given, options, comparison, folder, _SLOW_SECONDS)
+    return _run_scenarios(args, options, comparison, folder, _SLOW_SECONDS)
 
 
 def of_draft(
-    given: argparse.Namespace, draft: drafted.Drafted, handover: object, comparison: Comparison, folder: Path
+    args: argparse.Namespace, draft: drafted.Drafted, handover: object, comparison: Comparison, folder: Path
 ) -> Ran:
     """Run the affected scenarios among those of ``check --network``."""
-    options = ["-m", "readonly and not health", *draft.options(given)]
-    return _ran(given, options, comparison, folder, _SLOW_SECONDS_IN_A_ROW, [handover])
+    options = ["-m", "readonly and not health", *draft.options(args)]
+    return _run_scenarios(args, options, comparison, folder, _SERIAL_SLOW_SECONDS, [handover])
 
 
-def _ran(
-    given: argparse.Namespace,
+def _run_scenarios(
+    args: argparse.Namespace,
     options: Sequence[str],
     comparison: Comparison,
     folder: Path,
-    slow: float,
+    slow_seconds: float,
     plugins: Sequence[object] = (),
 ) -> Ran:
     options = [*options, "--without-refresh", "--quick-first"]
@@ -78,33 +76,41 @@ def _ran(
         if comparison.before and fingerprint:
             changes.save(fingerprint, folder / name)
             options.append(f"--touched={folder / name}")
-    slow_ones = folder / "slow"
-    if not given.all_scenarios:
-        options += [f"--slow-from={slow}", f"--slow-ones={slow_ones}"]
+    slow_list = folder / "slow"
+    if not args.all_scenarios:
+        options += [f"--slow-from={slow_seconds}", f"--slow-ones={slow_list}"]
     print("running the scenarios that the change touches", file=sys.stderr)
-    follower = _Follower(comparison, stops=not given.all_scenarios)
-    ended = drafted.run_quietly(options, [*plugins, follower], may_be_empty=True)
-    if ended.status is Status.INTERRUPTED:
+    progress_plugin = _ProgressPlugin(comparison, stops=not args.all_scenarios)
+    session_result = drafted.run_quietly(options, [*plugins, progress_plugin], may_be_empty=True)
+    if session_result.status is Status.INTERRUPTED:
         raise KeyboardInterrupt
-    names = slow_ones.read_text(encoding="utf-8").splitlines() if slow_ones.is_file() else []
-    left_out = _left_out(names, "slow scenario", f"each takes more than {slow} s; {_BY_THE_OPTION}")
-    if ended.is_empty or ended.folder is None:
+    names = slow_list.read_text(encoding="utf-8").splitlines() if slow_list.is_file() else []
+    left_out = _describe_skipped(
+        names, "slow scenario", f"each takes more than {slow_seconds} s; {_ALL_SCENARIOS_HINT}"
+    )
+    if session_result.is_empty or session_result.folder is None:
         return Ran(None, left_out)
-    whole = store.load(ended.folder)
-    if not follower.has_stopped:
-        return Ran(whole, left_out)
-    begun = follower.so_far(whole)
-    rest = [scenario.id for scenario in whole.scenarios if scenario not in begun.scenarios]
+    full_run = store.load(session_result.folder)
+    if not progress_plugin.has_stopped:
+        return Ran(full_run, left_out)
+    partial_run = progress_plugin.so_far(full_run)
+    skipped_ids = [scenario.id for scenario in full_run.scenarios if scenario not in partial_run.scenarios]
     return Ran(
-        begun, (*_left_out(rest, "scenario", f"the run stopped at a new problem; {_BY_THE_OPTION}"), *left_out)
+        partial_run,
+        (
+            *_describe_skipped(
+                skipped_ids, "scenario", f"the run stopped at a new problem; {_ALL_SCENARIOS_HINT}"
+            ),
+            *left_out,
+        ),
     )
 
 
-def _left_out(names: Sequence[str], noun: str, why: str) -> tuple[NotJudged, ...]:
-    return (NotJudged(len(names), text.counted(len(names), noun), why, tuple(names)),) if names else ()
+def _describe_skipped(names: Sequence[str], noun: str, reason: str) -> tuple[NotJudged, ...]:
+    return (NotJudged(len(names), text.counted(len(names), noun), reason, tuple(names)),) if names else ()
 
 
-class _Follower:
+class _ProgressPlugin:
     """A pytest plugin that prints progress and starts no more scenarios after a confirmed new problem."""
 
     def __init__(self, comparison: Comparison, *, stops: bool) -> None:
@@ -119,42 +125,52 @@ class _Follower:
 
     @pytest.hookimpl(trylast=True)
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        if not hasattr(report, events.RECORD) or (recorded := self._recorded()) is None:
+        if not hasattr(report, events.RECORD) or (recorded := self._get_recorded_run()) is None:
             return
         self._finished.add(report.nodeid)
-        scenario = next((each for each in recorded.scenarios if each.node == report.nodeid), None)
+        scenario = next(
+            (candidate for candidate in recorded.scenarios if candidate.node == report.nodeid), None
+        )
         if scenario and scenario.verdict is Verdict.FAIL and not self.has_stopped:
-            self._say(f"failed: {scenario.name}")
-            if self._stops and (statement := self._confirmed(self.so_far(recorded))):
-                self._say(f"a new problem: {statement}; waiting for running scenarios to finish")
+            self._print_progress(f"failed: {scenario.name}")
+            if self._stops and (statement := self._find_confirmed_problem(self.so_far(recorded))):
+                self._print_progress(f"a new problem: {statement}; waiting for running scenarios to finish")
                 self._stop()
         elif len(self._finished) == 1 or time.monotonic() - self._printed >= _PROGRESS_SECONDS:
-            total = sum(bool(each.node) for each in recorded.scenarios)
-            self._say(f"{len(self._finished)} of {text.counted(total, 'scenario')} finished")
+            total = sum(bool(candidate.node) for candidate in recorded.scenarios)
+            self._print_progress(f"{len(self._finished)} of {text.counted(total, 'scenario')} finished")
 
     def so_far(self, recorded: Run) -> Run:
         """Return a run as if only the finished scenarios had been selected."""
-        kept = tuple(each for each in recorded.scenarios if each.node in self._finished or not each.node)
+        finished = tuple(
+            scenario
+            for scenario in recorded.scenarios
+            if scenario.node in self._finished or not scenario.node
+        )
         return replace(
-            recorded, scenarios=kept, pins={}, interrupted="", finished=recorded.finished or recorded.started
+            recorded,
+            scenarios=finished,
+            pins={},
+            interrupted="",
+            finished=recorded.finished or recorded.started,
         )
 
-    def _recorded(self) -> Run | None:
+    def _get_recorded_run(self) -> Run | None:
         plugins = self._session.config.pluginmanager.get_plugins() if self._session else ()
         recorders = (plugin.recording.recorder for plugin in plugins if isinstance(plugin, Owner))
         return next((recorder.run for recorder in recorders if recorder), None)
 
-    def _confirmed(self, so_far: Run) -> str:
-        found = verdict.compare(self._comparison, [digest(so_far, judge(so_far))], ())
-        return next((entry.cause.statement for entry in found.problems if not entry.cause.suspect), "")
+    def _find_confirmed_problem(self, so_far: Run) -> str:
+        verification = verdict.compare(self._comparison, [digest(so_far, judge(so_far))], ())
+        return next((entry.cause.statement for entry in verification.problems if not entry.cause.suspect), "")
 
     def _stop(self) -> None:
         """Stop scheduling scenarios. Running scenarios finish, so that they remove their objects and accounts."""
         if self._session:
-            dealer: Any = self._session.config.pluginmanager.getplugin("dsession")
-            (dealer or self._session).shouldstop = "a new problem has ended the verification"
+            xdist_session: Any = self._session.config.pluginmanager.getplugin("dsession")
+            (xdist_session or self._session).shouldstop = "a new problem has ended the verification"
             self.has_stopped = True
 
-    def _say(self, line: str) -> None:
+    def _print_progress(self, line: str) -> None:
         self._printed = time.monotonic()
         print(f"{self._printed - self._began:4.0f} s  {text.clean(text.first_line(line))}", file=sys.stderr)
