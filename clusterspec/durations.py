@@ -1,4 +1,4 @@
-"""Reads durations like "1h30m", as Go, Kubernetes, Prometheus and our users write them. `text.duration` shows one."""
+"""Parses durations like "1h30m" from Go, Kubernetes, Prometheus and users. `text.duration` formats them."""
 
 from __future__ import annotations
 
@@ -17,32 +17,32 @@ UNITS = {
     "M": 2678400,
     "y": 31536000,
 }
-"""In seconds. The month is that of VictoriaMetrics, the year that of Prometheus."""
+"""Seconds per unit. The month follows VictoriaMetrics, and the year follows Prometheus."""
 _OF_GO = ("ms", "s", "m", "h")
 _OF_USERS = (*_OF_GO, "d", "w")
-"""Whoever writes "1M" may mean a minute."""
-# In "15d or 512MiB", the M is no month.
+"""The units that users may write. "M" is excluded because a user may mean minutes by it."""
+# In "15d or 512MiB", the M does not mean months.
 _PART = re.compile(rf"([0-9]{{1,64}}(?:\.[0-9]{{1,64}})?|\.[0-9]{{1,64}})(?!Mi?B)({'|'.join(UNITS)})")
 _WHOLE = re.compile(rf"(?:{_PART.pattern}){{1,{len(_OF_USERS)}}}")
 
 
 def parse(duration: object, units: Collection[str] = _OF_USERS) -> float | None:
-    """Return the seconds of what a user wrote; None unless all of it is a duration in these units."""
+    """Parse a duration into seconds. Return None unless the whole value is a duration in these units."""
     if not isinstance(duration, str) or not _WHOLE.fullmatch(duration):
         return None
     return seconds(duration) if all(unit in units for _, unit in _PART.findall(duration)) else None
 
 
 def parse_go(duration: object) -> float | None:
-    """Like `parse`, for a field of a program in Go, which refuses days."""
+    """Parse a Go duration, which has no unit larger than hours."""
     return parse(duration, _OF_GO)
 
 
 def seconds(text: object) -> float:
-    """Return the seconds of the duration within a product's text or field; 0 without one."""
+    """Return the duration found anywhere in a text, in seconds, or 0 if there is none."""
     return float(sum(Decimal(number) * UNITS[unit] for number, unit in _PART.findall(str(text or ""))))
 
 
 def duration(text: object) -> timedelta:
-    """Like `seconds`."""
+    """Return the duration found anywhere in a text as a timedelta."""
     return timedelta(seconds=seconds(text))

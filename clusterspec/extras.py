@@ -1,4 +1,4 @@
-"""The optional parts of an installation, and the message about one that is missing."""
+"""Detects missing optional dependencies (extras) and explains how to install them."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ MODULES: Mapping[str, tuple[str, ...]] = {
     "mcp": ("mcp", "anyio"),
     "lab": ("playwright", "rattler", "tree_sitter", "tree_sitter_bash", "tree_sitter_hcl"),
 }
-"""What each extra of `pyproject.toml` makes importable. The base imports these only where it calls them."""
+"""The modules that each extra in `pyproject.toml` provides. The base package imports them lazily."""
 
 
 class Missing(ImportError):
@@ -31,7 +31,7 @@ def require(extra: str) -> None:
 
 
 def explain(error: ImportError) -> str:
-    """Return the line about the extra whose absence has caused an error; "" for any other error."""
+    """Return the installation hint for an error caused by a missing extra, or "" for any other error."""
     if isinstance(error, Missing):
         return str(error)
     top = (error.name or "").partition(".")[0]

@@ -9,7 +9,11 @@ from typing import Any, cast
 
 JsonObject = dict[str, Any]
 Shape = type | UnionType | list[Any] | dict[Any, Any]
-"""A type; `[item]`; `{"key": shape, …}`, where a missing key is None; or `{str: shape}` for one or more of any name."""
+"""The expected structure of a JSON value.
+
+A shape is a type; `[item]` for a list; `{"key": shape, …}` for an object, where a missing key counts as None; or
+`{str: shape}` for a non-empty object with arbitrary keys.
+"""
 ANY: Shape = object
 
 
@@ -31,8 +35,11 @@ def listed(found: object) -> list[JsonObject]:
 
 
 def shaped(found: object, shape: Shape) -> Any:
-    """Return parsed JSON that has this shape. Raises ValueError, with the place but no value, which may be secret."""
-    if wrong := next(_misfits(found, shape, "the answer"), ""):
+    """Return the value if it has this shape.
+
+    Otherwise raise ValueError with the path of the mismatch, but without the value, which may be secret.
+    """
+    if wrong := next(_misfits(found, shape, "the response"), ""):
         raise ValueError(wrong)
     return found
 
@@ -67,13 +74,13 @@ def parts(item: JsonObject, *keys: str) -> list[JsonObject]:
 
 
 def tables(found: object) -> list[JsonObject]:
-    """Return the objects in a list. A custom resource may have anything in any place."""
+    """Return the objects in a list and ignore anything else, since custom resources may hold any type."""
     every = cast("list[Any]", found) if isinstance(found, list) else []
     return [cast("JsonObject", entry) for entry in every if isinstance(entry, dict)]
 
 
 def table(found: object, *keys: str) -> JsonObject:
-    """As `part`, for a custom resource."""
+    """Like `part`, but tolerate values of the wrong type, which custom resources may have."""
     for key in keys:
         found = cast("JsonObject", found).get(key) if isinstance(found, dict) else None
     return cast("JsonObject", found) if isinstance(found, dict) else {}

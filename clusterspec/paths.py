@@ -1,7 +1,7 @@
-"""Where the project's data is, and where its output goes.
+"""Locations of the project's data and output.
 
-In a checkout the package links to the folders at the top; a wheel contains them. So `ROOT` has the same folders in
-both.
+In a checkout, the package has symlinks to the top-level data folders; a wheel contains copies. `ROOT` therefore has
+the same layout in both.
 """
 
 from __future__ import annotations
@@ -12,9 +12,9 @@ from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parent
 CHECKOUT = PACKAGE.parent if (PACKAGE / "features").is_symlink() else None
-"""None if the package is installed."""
+"""The source checkout, or None if the package is installed."""
 ROOT = CHECKOUT or PACKAGE
-"""pytest's root folder in a run of the specification. Nothing may be written below that of an installed package."""
+"""pytest's root directory for the specification. It is read-only in an installed package."""
 FEATURES = ROOT / "features"
 STEPS = ROOT / "steps"
 PLATFORM = ROOT / "platform"
@@ -24,7 +24,7 @@ DEPLOY = ROOT / "deploy"
 EXAMPLE = PACKAGE / "example.json.gz"
 """A snapshot of the lab with three faults; `python -m bench.corpus.example` renews it."""
 COMMIT = PACKAGE / "commit.txt"
-"""A build (`hatch_build.py`) and `git archive` write the commit into their copies of it."""
+"""The file into which a build (`hatch_build.py`) or `git archive` writes the commit."""
 
 
 def runs(root: Path = ROOT) -> Path:
@@ -47,20 +47,20 @@ def version() -> str:
 
 
 def commit() -> str:
-    """Return the first digits of the commit, and ".dirty" after them if files were changed; "" if it is not known."""
+    """Return the abbreviated commit SHA, with ".dirty" if files were changed, or "" if it is unknown."""
     if CHECKOUT and (CHECKOUT / ".git").exists():
         return _described(CHECKOUT)
     written = COMMIT.read_text(encoding="utf-8").strip()
-    # The image for nights has the files of a checkout, without Git's.
+    # The nightly container image contains a checkout without its .git directory.
     return os.environ.get("CLUSTERSPEC_VERSION", "") if written.startswith("$Format") else written
 
 
 def _described(checkout: Path) -> str:
     import subprocess  # noqa: PLC0415
 
-    # No tag is asked for: a shallow clone has none.
+    # Ignore tags, because a shallow clone has none.
     git = ["git", "describe", "--always", "--abbrev=10", "--exclude=*", "--dirty=.dirty"]
-    # A hook of Git has these set for another repository.
+    # Inside a Git hook, these variables point to another repository.
     environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
     try:
         done = subprocess.run(git, cwd=checkout, env=environment, capture_output=True, text=True, check=True)

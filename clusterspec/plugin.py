@@ -1,6 +1,6 @@
 """The pytest plugin: ``pytest_plugins = ["clusterspec.plugin"]`` or ``-p clusterspec.plugin``.
 
-It has no entry point, because it refuses options and changes PATH, which would affect unrelated projects.
+The plugin has no entry point, because it rejects some options and changes PATH, which would affect unrelated projects.
 
 PYTEST_DONT_REWRITE: it has no assertion, and may be imported before pytest registers it.
 """
@@ -25,12 +25,12 @@ def modules(*folders: str) -> tuple[str, ...]:
         for folder in folders
         for file in (paths.PACKAGE / folder).glob("[!_]*.py")
     ]
-    # It decides the order of hooks, which must not change when a module is renamed.
+    # Sort by each module's original name, so that renaming a module does not change the order of hooks.
     return tuple(sorted(names, key=lambda name: former.stored(name).rpartition(".")[2]))
 
 
 MACHINERY = modules("fixtures", "runner")
-"""The plugins without which no verdict holds."""
+"""The core plugins that every verdict depends on."""
 SHARED_STEPS = modules("steps/vocabulary")
 
 
@@ -46,7 +46,7 @@ def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) ->
 
 
 def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
-    """Register the plugins. For each name in ``pytest_plugins``, pytest would read all installed entry points."""
+    """Register the plugins directly. With ``pytest_plugins``, pytest would rescan entry points for each."""
     # Shared steps import each other, so their assertions must be rewritten before the first import.
     pytest.register_assert_rewrite("clusterspec.steps")
     imports.install()

@@ -1,6 +1,6 @@
-"""The least RBAC for a profile, from the rights that its scenarios needed in a recorded run.
+"""Generates least-privilege RBAC for a profile from the permissions used in a recorded run.
 
-`deploy/rbac/` has the rights of each scenario (`recorded.ini`) and the manifests that follow from them.
+`deploy/rbac/` holds each scenario's permissions (`recorded.ini`) and the manifests generated from them.
 """
 
 from __future__ import annotations
@@ -19,22 +19,22 @@ from clusterspec.reports.requested import CHANGE, EVERY_KIND, READ, ROLES, SECRE
 FOLDER = paths.DEPLOY / "rbac"
 RECORDED = "recorded.ini"
 PROFILES = ("readonly", "conformance", "disruptive")
-"""Each has a manifest in `FOLDER`. `readonly` are the conformance scenarios that need only `READ` and `SECRETS`."""
+"""The profiles with a manifest in `FOLDER`. `readonly` needs only the `READ` and `SECRETS` roles."""
 ATTACHING = "attaching"
-"""The section with what every run needs before its first scenario."""
+"""The section for the permissions that every run needs before its first scenario."""
 ACCOUNT = "clusterspec"
-"""The service account of the manifests, and its namespace."""
+"""The name of both the ServiceAccount and its namespace."""
 _PUBLIC = ("/api", "/healthz", "/livez", "/readyz", "/version")
-"""The beginnings of paths that every user may request, by default roles of Kubernetes."""
+"""The path prefixes that Kubernetes' default roles allow every user to request."""
 _HEAD = "# What each scenario needed of the API server. `make rights` writes this file and the manifests beside it.\n\n"
 _RBAC = "rbac.authorization.k8s.io"
 
 Recorded = Mapping[str, Mapping[str, tuple[str, ...]]]
-"""Rights as in the record of a run, by profile and scenario. A scenario outline is one scenario."""
+"""Recorded permissions by profile and scenario. A scenario outline counts as one scenario."""
 
 
 def of_run(run: Run) -> Recorded:
-    """What the scenarios that passed needed, and the read-only ones that looked and found nothing to judge."""
+    """Collect the permissions used by passing scenarios, and by read-only ones with nothing to check."""
     found = {ATTACHING: {"run": _least(run.rights)}} if run.rights else dict[str, dict[str, set[str]]]()
     for each in run.scenarios:
         profile = next((tag for tag in each.tags if tag in {"conformance", "disruptive"}), "")
@@ -49,13 +49,13 @@ def of_run(run: Run) -> Recorded:
 
 
 def _least(rights: Iterable[str]) -> set[str]:
-    """Without what every user has. After a request for all API groups, a scenario lists the objects of each kind."""
+    """Drop permissions that every user has. A scenario that discovers all API groups lists every kind."""
     found = {each for each in rights if not each.partition(" ")[2].startswith(_PUBLIC)}
     return {each for each in found if each[:5] != "list "} | {EVERY_KIND} if "get /apis" in rights else found
 
 
 def committed() -> Recorded:
-    """The rights in `FOLDER`; empty before the first run was recorded there."""
+    """Load the permissions stored in `FOLDER`, which are empty until a run has been recorded."""
     file = FOLDER / RECORDED
     return parsed(file.read_text(encoding="utf-8")) if file.exists() else {}
 
@@ -72,7 +72,7 @@ def save(run: Run) -> None:
 
 
 def parsed(text: str) -> Recorded:
-    """Read what `shown` returned."""
+    """Parse the contents of `recorded.ini`."""
     file = _file()
     file.read_string(text)
     return {
@@ -82,7 +82,7 @@ def parsed(text: str) -> Recorded:
 
 
 def shown(recorded: Recorded) -> str:
-    """The rights as text, a line for each scenario."""
+    """Format permissions for `recorded.ini`, one line per scenario."""
     file, text = _file(), StringIO()
     file.read_dict(
         {
@@ -99,22 +99,22 @@ def _file() -> ConfigParser:
 
 
 def only_reads(rights: Iterable[str], tags: Iterable[str] = ()) -> bool:
-    """Whether these rights fit the role `readonly`: it reads, but not the `…-admin` credential of a product."""
+    """Whether the permissions fit the `readonly` role: only reads, and no `…-admin` credential."""
     needed = tuple(rights)
     administers = any(Right.of(each).credential.endswith("-admin") for each in needed)
     return not administers and not beyond_reading(needed, tags)
 
 
 def of_profile(recorded: Recorded, profile: str) -> frozenset[str]:
-    """All rights that the scenarios of one of ``PROFILES`` need."""
+    """Return all permissions that the scenarios of a profile need."""
     scenarios = recorded.get("conformance" if profile == "readonly" else profile, {})
-    # Without tags: what a scenario of health would use if it were allowed is not granted.
+    # No tags are passed, so the optional permissions of health scenarios are not granted.
     chosen = [each for each in scenarios.values() if profile != "readonly" or only_reads(each)]
     return frozenset(each for rights in (*chosen, *recorded.get(ATTACHING, {}).values()) for each in rights)
 
 
 def secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:
-    """Namespace and name of the Secret of each credential. settings: the inventory as in the record of a run."""
+    """Return the namespace and name of each credential's Secret, given a saved run's flattened inventory."""
     start, end = "credentials.", ".kubernetes_secret.name"
     return {
         place.removeprefix(start).removesuffix(end): (
@@ -127,7 +127,7 @@ def secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:
 
 
 def manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]]) -> str:
-    """A service account with the least roles for these rights, as YAML. known: as `secrets` returns them."""
+    """Render a ServiceAccount with minimal roles as YAML. ``known`` is the result of `secrets`."""
     by_role: dict[str, list[Right]] = {}
     for each in sorted(rights):
         by_role.setdefault(Right.of(each).role, []).append(Right.of(each))

@@ -1,6 +1,6 @@
 """The suites of a run: the specification of the platform, and the user's own scenarios beside the inventory.
 
-It imports only the standard library, because ``--help`` and completion need it.
+This module imports only the standard library, because ``--help`` and completion need it.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ _OUR_PROJECT = re.compile(r'^name = "clusterspec"$', re.MULTILINE)
 
 @dataclass(frozen=True, slots=True)
 class Suite:
-    """A folder with ``features/`` and ``steps/``. own: the user's, whose features need no step module."""
+    """A folder with ``features/`` and ``steps/``. In a user's suite (``own``), step modules are optional."""
 
     root: Path
     own: bool = False
@@ -45,7 +45,7 @@ class Suite:
 
     @property
     def folders(self) -> tuple[Path, ...]:
-        """What pytest must collect to find all its scenarios."""
+        """The folders that pytest must collect to find all scenarios of the suite."""
         return (
             tuple(each for each in (self.features, self.steps) if each.is_dir())
             if self.own
@@ -70,11 +70,11 @@ class Name(Protocol):
 
     @property
     def feature(self) -> str:
-        """The path of its feature, without the ending."""
+        """The path of its feature, without the file extension."""
         ...
 
     def matches(self, pattern: str) -> bool:
-        """Whether it has this id, with this row if there is one."""
+        """Whether the scenario matches an id, and the example row if the pattern has one."""
         ...
 
 
@@ -89,24 +89,24 @@ def is_own(folder: Path) -> bool:
 
 
 def beside(inventory: Path) -> Path | None:
-    """The user's suite that an inventory lies in, directly or in a folder such as ``inventories/``."""
+    """Find the user's suite that contains an inventory, directly or in a subfolder like ``inventories/``."""
     return next(filter(is_own, Path(os.path.normpath(inventory.absolute())).parents[:2]), None)
 
 
 def found(given: Path | None, inventory: Path | None) -> tuple[Suite, ...]:
-    """The specification, and the suite that is given, beside the inventory, or in the working folder."""
+    """Return the built-in suite and the user's: explicit, next to the inventory, or the working directory."""
     own = given or (inventory and beside(inventory)) or next(filter(is_own, [Path.cwd()]), None)
     return (Suite(paths.ROOT), *([Suite(own.resolve(), own=True)] if own else []))
 
 
 def selects(word: str, name: Name) -> bool:
-    """Whether a word of the command line means a scenario: by its id, with a row or not, its feature or chapter."""
+    """Whether a command-line argument selects a scenario by its id, example row, feature or category."""
     place = word.strip("/")
     return any(map(name.matches, (word, *successors(word)))) or f"{name.feature}/".startswith(f"{place}/")
 
 
 def names() -> list[str]:
-    """The ids and chapters of all scenarios, for completion."""
+    """The ids and categories of all scenarios, for completion."""
     words: set[str] = set()
     for suite in found(None, None):
         for file in suite.features.rglob("*.feature"):
@@ -115,7 +115,7 @@ def names() -> list[str]:
 
 
 def features_of(word: str, suite: Suite) -> list[Path]:
-    """The features with the scenarios that a word of the command line means, without reading them as Gherkin."""
+    """Find the feature files that a command-line argument selects, without parsing them as Gherkin."""
     place, ids = word.strip("/"), {each.partition("[")[0] for each in (word, *successors(word))}
     return [
         file
@@ -126,9 +126,9 @@ def features_of(word: str, suite: Suite) -> list[Path]:
 
 
 def pytest_options() -> list[str]:
-    """The options by which pytest runs the suites in any folder, whatever else that folder configures.
+    """Return pytest options that run the suites from any directory, ignoring its configuration.
 
-    ``--noconftest`` keeps out the conftest of an unrelated project; the plugin loads that of the user's suite.
+    ``--noconftest`` excludes an unrelated project's conftest. The plugin loads the conftest of the user's suite.
     """
     return [
         *("-c", os.devnull, "--rootdir=.", f"--confcutdir={paths.ROOT}", "--noconftest"),
@@ -137,12 +137,12 @@ def pytest_options() -> list[str]:
 
 
 def pytest_command() -> list[str]:
-    """The beginning of the command that runs the suites in another process. It may start in any folder."""
+    """Return the command prefix that runs the suites in a subprocess, from any directory."""
     return [*python(), "-m", "pytest", *pytest_options(), *NO_CACHE]
 
 
 def python() -> list[str]:
-    """The beginning of a command that runs Python with this package, and without modules of the working folder."""
+    """Return the command prefix that runs Python with this package, ignoring the working directory."""
     if paths.CHECKOUT is None:
         return [sys.executable, "-P"]
     search = os.pathsep.join(filter(None, (str(paths.CHECKOUT), os.environ.get("PYTHONPATH"))))

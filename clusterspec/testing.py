@@ -79,7 +79,7 @@ PROBES = (dns, http, kubernetes, lookup, pages, resources, tcp, tls)
 def feature_of(module: str | Path) -> str:
     """Return the path of a step module's feature: ``scenarios(feature_of(__file__))``.
 
-    That of ``steps/apps/wiki.py`` is ``features/apps/wiki.feature``.
+    The feature of ``steps/apps/wiki.py`` is ``features/apps/wiki.feature``.
 
     Raises:
         FileNotFoundError: there is no such feature.

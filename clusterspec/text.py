@@ -55,9 +55,10 @@ def first_line(text: str, limit: int = 240) -> str:
 
 
 def around_error(message: str, limit: int) -> str:
-    """Of a long line, the beginning and the last ``Error:``; "" if that is not what a cut in the middle would lose.
+    """Shorten a long line to its start and its last ``Error:``. Return "" unless that error is mid-line.
 
-    A program that has called another puts the command before that word, and Helm puts a hint after its reason.
+    Cutting out the middle would lose such an error: wrappers print the command before it, and Helm prints a hint
+    after it.
     """
     start = message.rfind(" Error: ") + 1
     if not limit // 3 < start < len(message) - limit // 2:
@@ -79,19 +80,19 @@ def slug(text: str, limit: int = 60) -> str:
 
 
 def counted(count: int, noun: str) -> str:
-    """``1 scenario``, ``2 scenarios``."""
+    """Format a count with its noun: ``1 scenario``, ``2 scenarios``."""
     return f"{count:,} {noun}{'' if count == 1 else 's'}"
 
 
 def listed(items: list[str], limit: int = 6) -> str:
-    """``a, b and c``; beyond ``limit`` items, ``a, b and 7 more``."""
+    """Join items as ``a, b and c``, or as ``a, b and 7 more`` if there are more than ``limit``."""
     if len(items) > limit:
         items = [*items[: limit - 1], f"{len(items) - limit + 1} more"]
     return items[0] if len(items) == 1 else f"{', '.join(items[:-1])} and {items[-1]}" if items else "none"
 
 
 def duration(seconds: float) -> str:
-    """``85 ms``, ``4.2 s``, ``41 s``, ``2 min 05 s``, ``1 h 02 min``."""
+    """Format seconds as ``85 ms``, ``4.2 s``, ``2 min 05 s`` or ``1 h 02 min``."""
     if seconds < 0.0005:  # noqa: PLR2004 - rounds to nothing
         return "0 s"
     if seconds < 0.9995:  # noqa: PLR2004 - rounds to less than a second
@@ -105,7 +106,7 @@ def duration(seconds: float) -> str:
 
 
 def age(since: datetime, now: datetime) -> str:
-    """``90 min``, ``5 h``, ``3 days``; ``0 min`` for a time that is still to come."""
+    """Format an age as ``90 min``, ``5 h`` or ``3 days``. A future time gives ``0 min``."""
     elapsed = max(now - since, timedelta())
     if elapsed < timedelta(hours=2):
         return f"{elapsed // timedelta(minutes=1)} min"
@@ -127,7 +128,7 @@ def timestamp(moment: datetime) -> str:
 
 
 def moment(stamp: str) -> datetime | None:
-    """The time that ``timestamp`` formatted; None if it cannot be parsed."""
+    """Parse an ISO 8601 timestamp into UTC. Return None if it is invalid."""
     try:
         read = datetime.fromisoformat(stamp)
     except ValueError:

@@ -1,4 +1,4 @@
-"""The text and TOML files that users write, however their editor saved them, within limits of size and depth."""
+"""Reads user-written text and TOML files in any common encoding, with limits on size and nesting."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ if TYPE_CHECKING:
 
 _MIB = 2**20
 LARGEST = _MIB
-"""Bytes of a file."""
+"""The maximum file size in bytes."""
 DEEPEST = 32
-"""Tables and lists inside each other, and parts of a dotted key."""
+"""The maximum nesting depth of tables and lists, and the maximum number of parts in a dotted key."""
 # UTF-32 comes first, because its little-endian mark begins with that of UTF-16.
 _MARKS = (
     (codecs.BOM_UTF32_LE, "utf-32"),
@@ -26,7 +26,7 @@ _STRING = r'"(?:[^"\\\n]|\\.)*+"?|' + r"'[^'\n]*+'?"
 _NO_SYNTAX = re.compile(
     rf'''#[^\n]*+|"""(?:[^"\\]|\\[\s\S]|"(?!""))*+"*+|\'\'\'(?:[^']|'(?!\'\'))*+'*+|{_STRING}'''
 )
-"""Comments and strings. One without its end matches too, so that no text is searched twice."""
+"""Matches comments and strings. Unterminated strings match too, so that no text is scanned twice."""
 _BETWEEN_KEYS = re.compile(r"[\n=,]")
 _PASTED = {
     "\u00a0": "a no-break space",
@@ -42,11 +42,11 @@ class Unreadable(ValueError):
 
 
 def text(path: Path, *, limit: int = LARGEST) -> str:
-    """Return the text of a file, as `decoded` does. limit: in bytes; no more is read.
+    """Read and decode a text file of at most ``limit`` bytes.
 
     Raises:
         OSError: the file cannot be read.
-        Unreadable: it is too large, or no text.
+        Unreadable: the file is too large or is not text.
 
     """
     with path.open("rb") as file:
@@ -73,7 +73,7 @@ def _encoding(content: bytes) -> str:
     for mark, encoding in _MARKS:
         if content.startswith(mark):
             return encoding
-    # Without a mark, UTF-16 shows by the zero bytes of its first character: these files begin in ASCII.
+    # Without a BOM, detect UTF-16 from the zero byte of the first character, which is ASCII in these files.
     match tuple(map(bool, content[:2])):
         case (True, False):
             return "utf-16-le"
@@ -84,9 +84,9 @@ def _encoding(content: bytes) -> str:
 
 
 def toml(path: Path, *, limit: int = LARGEST) -> dict[str, Any]:
-    """Return the tables of a TOML file. Raises as `text`; Unreadable also if it is no TOML, or nested too deeply."""
+    """Parse a TOML file. Raises like `text`, and Unreadable if it is invalid or nested too deeply."""
     written = text(path, limit=limit)
-    # The parser needs memory and time by the square of the number of parts of a key.
+    # The parser's time and memory are quadratic in the number of parts of a key.
     if any(each.count(".") >= DEEPEST for each in _BETWEEN_KEYS.split(_NO_SYNTAX.sub("", written))):
         raise Unreadable(_TOO_DEEP)
     try:
@@ -95,7 +95,7 @@ def toml(path: Path, *, limit: int = LARGEST) -> dict[str, Any]:
         raise Unreadable(f"text that is not TOML ({error}{_pasted(written)})") from None
     except RecursionError:
         raise Unreadable(_TOO_DEEP) from None
-    except ValueError:  # of int()
+    except ValueError:  # raised by int()
         raise Unreadable("a number with too many digits") from None
     if _deeper(document, DEEPEST):
         raise Unreadable(_TOO_DEEP)
@@ -103,7 +103,7 @@ def toml(path: Path, *, limit: int = LARGEST) -> dict[str, Any]:
 
 
 def _pasted(written: str) -> str:
-    """Name what a web page or a word processor has left outside of strings and comments, where it cannot be seen."""
+    """Name a hard-to-see copy-and-paste artifact that appears outside strings and comments, if any."""
     syntax = _NO_SYNTAX.sub("", written)
     return next((f"; it has {name}" for each, name in _PASTED.items() if each in syntax), "")
 

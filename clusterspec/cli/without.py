@@ -19,11 +19,11 @@ _MORE = """\
 examples:
   clusterspec without topology.kubernetes.io/zone          each zone in turn
   clusterspec without kubernetes.io/hostname=worker-1      one node
-It simulates the scheduler, and changes nothing. It is red if anything stays down, or data has no copy elsewhere,
-and unknown if the objects do not show where a copy is."""
+Simulates the scheduler and changes nothing. The result is red if a workload stays down or data has no copy elsewhere,
+and unknown if the objects do not show where a copy is stored."""
 _KINDS = ("Node", "Pod", "PersistentVolume", "PersistentVolumeClaim")
 _LIMITS = (
-    "what depends on a stopped workload is not followed; of replicated storage only Longhorn's is located"
+    "dependents of stopped workloads are not traced; only Longhorn's storage replicas are located"
 )
 
 
@@ -32,17 +32,17 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.command(
         commands,
         "without",
-        "say which workloads stop, and which data is gone, without the nodes that have a label",
+        "show which workloads stop and which data is lost if the nodes with a label fail",
         _without,
         *("--kubeconfig", "--context"),
         more=_MORE,
     )
-    parser.add_argument("label", metavar="LABEL[=VALUE]", help="of the nodes that are lost")
+    parser.add_argument("label", metavar="LABEL[=VALUE]", help="the label of the nodes that fail")
     parser.add_argument(
         "--snapshot",
         type=parsing.path,
         metavar="FILE",
-        help="read a file instead, as `clusterspec check` does",
+        help="read a snapshot file instead of the cluster, as `clusterspec check` does",
     )
 
 
@@ -67,7 +67,7 @@ def _without(given: argparse.Namespace) -> Answer:
     except health.MALFORMED_OBJECT_ERRORS as error:
         if not given.snapshot:
             raise
-        raise Failure(f"{given.snapshot} cannot be read: an object in it is not as the API has it") from error
+        raise Failure(f"{given.snapshot} cannot be read: it contains a malformed Kubernetes object") from error
     style = console.Style.of(sys.stdout)
     lines = console.joined([*(_lines(loss, style) for loss in losses), style.notes([_LIMITS])])
     is_red = any(
@@ -98,12 +98,12 @@ def _snapshot(given: argparse.Namespace) -> Snapshot:
     else:
         access = kubeconfig.find(given.kubeconfig, given.context)
         api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
-        # Only its log shows that a backup has left out files.
+        # Logs are read because only a backup's log shows that it skipped files.
         snapshot = health.take(api, secrets="none")
-    # A file without any claim needs no volumes.
+    # A file without PVCs does not need to contain PersistentVolumes.
     needed = _KINDS if snapshot.of("PersistentVolumeClaim") or not snapshot.clock_inferred else _KINDS[:2]
     if snapshot.incomplete:
-        raise Failure(f"the recording is incomplete: {snapshot.incomplete}", Status.UNKNOWN)
+        raise Failure(f"the snapshot is incomplete: {snapshot.incomplete}", Status.UNKNOWN)
     if snapshot.namespace:
         raise Failure(f"the snapshot has only the namespace {snapshot.namespace}", Status.UNKNOWN)
     if unread := [kind for kind in needed if kind not in snapshot.complete]:
@@ -129,7 +129,7 @@ def _effects(loss: Loss) -> Iterator[tuple[str, str]]:
         yield "stops", f"the control plane, so no pod moves: {loss.control_plane}"
     yield from (("stops", f"{workload}: {why}") for workload, why in loss.stopped.items())
     for stored in loss.data:
-        copy = f"its last backup is of {stored.backup}" if stored.backup else "it has no backup elsewhere"
+        copy = f"its last backup is from {stored.backup}" if stored.backup else "it has no backup elsewhere"
         if stored.doubt:
             copy = f"{copy}, but {stored.doubt}" if stored.backup else f"no backup is known: {stored.doubt}"
         peers = "; other pods of its StatefulSet keep theirs" if stored.has_peers else ""

@@ -1,4 +1,4 @@
-"""What can be wrong with any object.
+"""General rules for any object.
 
-Here are the one finding, the rule that it has, and the catalogue of all rules.
+This package defines `Finding`, `Rule` and the catalogue of all rules.
 """

@@ -1,4 +1,4 @@
-"""Gives the assertion or the wait of a step an object and a next step."""
+"""Attaches a finding (an object, a rule and advice) to a step's failed assertion or wait."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ _FINDING = "blamed"
 
 @contextmanager
 def blaming(rule: Rule, subject: Ref, remediation: str | None = None) -> Generator[None]:
-    """Say what is wrong with which object if an assertion or a wait in the block fails.
+    """Attribute a failed assertion or wait in the block to a rule and an object.
 
-    The failure is traced as any other; this finding is its cause where nothing deeper is confirmed. Of nested blocks
-    the innermost counts. remediation: one that names this object's own values.
+    The failure is traced like any other, and this finding is reported if no deeper cause is confirmed. In nested
+    blocks, the innermost wins. ``remediation`` replaces the rule's advice with advice specific to this object.
     """
     try:
         yield
@@ -29,5 +29,5 @@ def blaming(rule: Rule, subject: Ref, remediation: str | None = None) -> Generat
 
 
 def blamed(failure: BaseException) -> Finding | None:
-    """Return the finding that `blaming` has given a failure."""
+    """Return the finding that `blaming` attached to a failure."""
     return getattr(failure, _FINDING, None)

@@ -1,7 +1,7 @@
-"""All rules, found where they are declared: ``NAME = Rule("Reason", …)`` at the top level of a module.
+"""Discovers all rules from their top-level declarations: ``NAME = Rule("Reason", …)``.
 
-The sources are searched, and only those modules are imported whose rules are asked for. So no list names the rules,
-and `clusterspec check` loads no probe or step to look up a reason.
+The source files are scanned as text, and a module is imported only when one of its rules is requested. No central
+list is needed, and `clusterspec check` can look up a reason without loading probes or steps.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ from clusterspec.findings import slugs
 from clusterspec.findings.rule import Rule
 
 OF_OBJECTS = ("findings", "health")
-"""The packages whose rules a snapshot decides, without a request or a step."""
+"""The packages whose rules need only a snapshot, and no request or step."""
 PACKAGES = (
     *OF_OBJECTS,
     *("diagnosis", "tracing", "websites", "changes", "reports"),
     *("probes", "applications", "resources", "drills", "steps", "fixtures"),
 )
-"""All that may declare rules, in the order of the manual."""
+"""All packages that may declare rules, in the order of the manual."""
 _DECLARATION = re.compile(r'^([A-Z][A-Z0-9_]*) = Rule\(\s*"(\w+)".*\n(?: .*\n)*', re.MULTILINE)
 _TITLE = re.compile(r"[:.](?:\s|$)")
 
@@ -59,13 +59,13 @@ def _declarations(packages: Iterable[str] = PACKAGES) -> Iterator[_Declaration]:
 
 
 def reasons() -> list[str]:
-    """Return the reason of every rule. It imports none."""
+    """Return the reason of every rule, without importing any rule's module."""
     return [declaration.reason for declaration in _declarations()]
 
 
 @cache
 def all_rules() -> Mapping[str, Rule]:
-    """Return the rules by their reason. Raises ValueError if two have the same."""
+    """Return all rules, keyed by reason. Raises ValueError if two rules share a reason."""
     first: dict[str, _Declaration] = {}
     for declaration in _declarations():
         if (other := first.setdefault(declaration.reason, declaration)) is not declaration:
@@ -75,12 +75,12 @@ def all_rules() -> Mapping[str, Rule]:
 
 @cache
 def about_objects() -> Mapping[str, Rule]:
-    """Return the rules that a snapshot decides, by their reason."""
+    """Return the rules that need only a snapshot, keyed by reason."""
     return {declaration.reason: declaration.rule() for declaration in _declarations(OF_OBJECTS)}
 
 
 def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
-    """Return the rules of each folder, under its docstring up to the first colon or full stop."""
+    """Group the rules by package. The title is the package docstring up to the first colon or full stop."""
     topics: dict[str, tuple[Rule, ...]] = {}
     for declaration in _declarations(packages):
         folder = importlib.import_module(declaration.module.rpartition(".")[0])
@@ -91,7 +91,7 @@ def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
 
 @cache
 def rule_of(reason: str) -> Rule | None:
-    """Return the rule that has this reason; else one about objects that quotes it."""
+    """Return the rule with this reason, or else a snapshot rule that lists it in ``own_reasons``."""
     for declaration in _declarations():
         if declaration.reason == reason:
             return declaration.rule()
@@ -119,13 +119,13 @@ def list_repository_checks() -> list[str]:
 
 
 def former_reasons(reason: str) -> tuple[str, ...]:
-    """Return the reasons under which releases printed the findings that have this one."""
+    """Return the names that earlier releases used for a reason."""
     renamed = (declaration for declaration in _declarations() if "former_reasons" in declaration.source)
     return next((found.rule().former_reasons for found in renamed if found.reason == reason), ())
 
 
 def called(word: str) -> list[Rule]:
-    """Return the rules whose findings have or had this reason, in any case; first the one that is named so."""
+    """Return the rules that report or used to report a reason, ignoring case. An exact name comes first."""
     word = word.lower()
     rules = (declaration.rule() for declaration in _naming(word, PACKAGES))
     named = (rule for rule in rules if word in map(str.lower, rule.names))

@@ -1,4 +1,4 @@
-"""What is wrong with one object. Analyzers, probes and steps make findings, and the printers show them."""
+"""A finding describes one problem with one object. Analyzers, probes and steps create findings."""
 
 from __future__ import annotations
 
@@ -13,9 +13,10 @@ from clusterspec.findings.rule import DESCRIBE, Check, Level, Rule
 
 @dataclass(frozen=True, slots=True, eq=False, init=False, repr=False)
 class Evidence(str):  # noqa: SLOT000 - dataclass makes them
-    """The product's own words. As a string it is "source: text".
+    """A verbatim quotation from a product. Its string value is "source: text".
 
-    source: where they stand, such as "event Unhealthy of Pod shop/wiki-0"; "" if that needs no saying.
+    ``source`` says where the text came from, such as "event Unhealthy of Pod shop/wiki-0". It is "" if that is
+    obvious.
     """
 
     source: str
@@ -41,36 +42,36 @@ register_yaml_string(Evidence)
 
 @dataclass(frozen=True, slots=True, order=True)
 class Finding:
-    """One object, and what is wrong with it. No field may contain a secret.
+    """A problem with one object. No field may contain a secret.
 
-    `Finding.of` makes one from a rule. Two of these are equal if object and reason are.
+    `Finding.of` creates a finding from a rule. Two findings are equal if their object and reason are equal.
 
     Attributes:
-        object: what is broken or missing; for a pod, its workload.
-        reason: that of its rule, or the product's own word.
+        object: the broken or missing object; for a pod, its workload.
+        reason: the rule's name, or the reason that the product itself reported.
         message: what was observed, in one line.
         remediation: what to do.
-        evidence: quotations.
-        rule: the rule that has found it; None for the finding of a user's own step.
-        level: that of its rule, unless a second fact has raised it or it lacks one.
-        suspect: it is wrong, but nothing shows that it causes the failure.
-        latent: it does no harm yet, but will at the next start, renewal or drain.
-        since: when it began, in ISO 8601; "" if that is not known.
-        affects: the hosts that are down because of it.
-        effects: the other objects that fail because of it.
-        check: the scenario that reports it.
-        related: other objects that it names: the pods, or what refers to a missing object.
+        evidence: quotations from Events, logs or statuses.
+        rule: the rule that produced the finding; None for a finding from a user's own step.
+        level: the rule's level, unless raised by corroborating evidence or lowered for lack of it.
+        suspect: the problem is real, but nothing shows that it causes the failure.
+        latent: the problem does no harm yet, but will at the next restart, renewal or drain.
+        since: when the problem began, in ISO 8601; "" if unknown.
+        affects: the hosts that are down because of the problem.
+        effects: the other objects that fail because of the problem.
+        check: the scenario that reports the finding.
+        related: other objects involved, such as the pods, or the objects that refer to a missing one.
         because: objects whose own findings, if they have any, explain this one.
-        needed_by: if not empty, it harms only these of the objects that refer to it.
-        young: it may be a start or a rollout that is still in time; only a walk considers it.
-        aside: its object works otherwise, so it explains no other finding.
-        permanent: it will not pass until somebody changes something, although others of its rule may.
-        outdated: it is about a pod of an earlier template.
-        path: the way from what has failed to its object, once it is traced.
-        symptom: how the request failed that was traced to it.
-        hosts: the only websites that it concerns, whether or not they are down.
-        change: the commit or edit that came just before.
-        slug: that of the known issue, if it is one.
+        needed_by: if not empty, the only referring objects that are harmed.
+        young: the object may still be starting or rolling out; only root-cause tracing considers the finding.
+        aside: the object otherwise works, so this finding explains no other finding.
+        permanent: the problem will not resolve by itself, although other findings of the rule may.
+        outdated: the finding concerns a pod from an earlier pod template.
+        path: the dependency chain from the failure to the object, once traced.
+        symptom: how the traced request failed.
+        hosts: the only websites concerned, whether or not they are down.
+        change: the commit or edit that immediately preceded the problem.
+        slug: the slug of the matching known issue, if any.
 
     """
 
@@ -123,9 +124,9 @@ class Finding:
         permanent: bool = False,
         affects: Iterable[str] = (),
     ) -> Finding:
-        """Return a finding of a rule, which gives reason, remediation, check and level unless they are named.
+        """Create a finding. The rule supplies the default reason, remediation, check and level.
 
-        reason: the product's own word, where it has one. remediation: one that names this object's own values.
+        Pass ``reason`` if the product reports its own, and ``remediation`` for advice specific to this object.
         """
         advice = rule.remediation if remediation is None else remediation
         if DESCRIBE in advice:
@@ -153,30 +154,30 @@ class Finding:
 
     @property
     def warning(self) -> bool:
-        """Whether it rests on a log or a heuristic alone, and so fails no scenario."""
+        """Whether the finding is based only on a log or a heuristic, and so fails no scenario."""
         return self.level == "warning"
 
     @property
     def shallow(self) -> bool:
-        """Whether it says only where a request ends, and not why."""
+        """Whether the finding says only where a request fails, and not why."""
         return self.rule is not None and self.rule.shallow
 
     @property
     def conclusive(self) -> bool:
-        """Whether it is confirmed and says why, so that no further cause need be looked for."""
+        """Whether the finding is a confirmed root cause, so that the search can stop."""
         return not self.suspect and not self.shallow
 
     def passes(self, ref: Ref) -> bool:
-        """Tell whether its path leads through an object."""
+        """Return whether the finding's dependency path includes an object."""
         return any(link.subject == ref for link in self.path)
 
     def quoting(self, *words: str) -> Finding:
-        """Return it with further evidence."""
+        """Return a copy with additional evidence."""
         quotes = (quote if isinstance(quote, Evidence) else Evidence("", quote) for quote in words)
         return replace(self, evidence=(*self.evidence, *quotes))
 
     def as_json(self) -> dict[str, object]:
-        """Return what a command prints of it as JSON."""
+        """Return the fields that commands include in their JSON output."""
         return {
             "object": str(self.object),
             "reason": self.reason,

@@ -1,4 +1,4 @@
-"""Sets and orders of findings that heed their messages, as the comparison of two findings does not."""
+"""Deduplicates and sorts findings by their full text. `Finding` itself compares only object and reason."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from clusterspec.findings.finding import Finding
 
 
 def distinct(findings: Iterable[Finding]) -> list[Finding]:
-    """Return them without those that say the same as an earlier one."""
+    """Remove findings whose text duplicates an earlier one."""
     return list({_words(finding): finding for finding in findings}.values())
 
 
 def in_order(findings: Iterable[Finding]) -> list[Finding]:
-    """Return them by object, reason and message."""
+    """Sort findings by object, reason and message."""
     return sorted(findings, key=_words)
 
 

@@ -1,4 +1,4 @@
-"""The way from a user to the object of a finding."""
+"""The dependency path from a user's request to the object of a finding."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from typing import Literal
 from clusterspec.findings.ref import Ref
 
 Symptom = Literal["", "tls", "http", "timeout", "dns"]
-"""How a host failed: its certificate, an answer with an error, no answer, or its name. "": not known."""
+"""How a request failed: a TLS error, an HTTP error, a timeout or a DNS error. "" means unknown."""
 OK = "ok"
 BROKEN = "broken"
 AFFECTED = "affected"
-"""It fails because a later link is broken."""
+"""The link fails because a later link is broken."""
 UNKNOWN = "unknown"
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet")
 """The kinds whose links count their ready pods."""
@@ -20,9 +20,10 @@ WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet")
 
 @dataclass(frozen=True, slots=True)
 class Link:
-    """One link of a path: a hop of the network, or an object.
+    """One link of a path: a network hop or an object.
 
-    note: the reason of the object's finding, or what the hop answered. ready: the number of ready pods of a workload.
+    ``note`` is the reason of the object's finding, or the hop's response. ``ready`` is a workload's number of ready
+    pods.
     """
 
     subject: Ref

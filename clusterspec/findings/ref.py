@@ -15,7 +15,7 @@ _NAMESPACED = re.compile(r"([^\s/]+)/(.+)")  # shop/wiki
 
 
 def stored_as_text(kind: type, read: Callable[[str], object]) -> Any:
-    """Return pydantic's schema for a subclass of `str` that records have as a plain string."""
+    """Return the pydantic schema for a `str` subclass that is serialized as a plain string."""
     from pydantic_core import core_schema  # noqa: PLC0415 - slow to load, and only a record needs it
 
     from_text = core_schema.no_info_after_validator_function(read, core_schema.str_schema())
@@ -42,13 +42,13 @@ def register_yaml_string(string_type: type) -> None:
 class Ref(str):  # noqa: SLOT000 - dataclass makes them
     """An object, in Kubernetes or elsewhere. As a string it is "Deployment shop/wiki" or "Node worker-1".
 
-    Being a string, it can be printed and matched by users' patterns as it is. Code decides by its fields.
+    Because a Ref is a string, it can be printed and matched against users' patterns. Code should use its fields.
 
     Attributes:
-        kind: "Deployment"; with its group if it has the name of a better known kind: "Node.longhorn.io". A host name or
-            an address is of the kind "Host".
-        namespace: "" for an object of the whole cluster, or outside it.
-        name: "" for the only one of its kind.
+        kind: such as "Deployment". The API group is appended if a better-known kind has the same name, as in
+            "Node.longhorn.io". Hostnames and IP addresses have the kind "Host".
+        namespace: "" for a cluster-scoped or external object.
+        name: "" for a singleton.
 
     """
 
@@ -77,25 +77,25 @@ class Ref(str):  # noqa: SLOT000 - dataclass makes them
 
     @classmethod
     def read(cls, text: str) -> Ref:
-        """Return the object that a stored file or a user's program names. Every text names one."""
+        """Parse a reference from a stored file or a user's program. Any text is accepted."""
         kind, _, place = text.partition(" ")
         namespaced = _NAMESPACED.fullmatch(place)
         return cls(kind, namespaced[1], namespaced[2]) if namespaced else cls(kind, "", place)
 
     @classmethod
     def parse(cls, text: str) -> Ref:
-        """Read what a person has typed. Raises ValueError unless it has a kind and a name."""
+        """Parse a reference that a user typed. Raises ValueError unless it has a kind and a name."""
         ref = cls.read(" ".join(text.split()))
         if not ref.name or (not ref.namespace and "/" in (ref.name[0], ref.name[-1])):
             raise ValueError(f'{text!r} is not like "Deployment shop/wiki" or "Node worker-1"')
         return ref
 
     def is_among(self, patterns: Iterable[str]) -> bool:
-        """Tell whether it fits one of these patterns, such as "Deployment shop/*"."""
+        """Return whether the reference matches any of the glob patterns, such as "Deployment shop/*"."""
         return any(fnmatchcase(self, pattern) for pattern in patterns)
 
     def kubectl(self, verb: str, *options: str) -> str:
-        """Return a command for it, quoted for a shell: "kubectl -n shop describe deployment/wiki"."""
+        """Build a shell-quoted command for the object, such as "kubectl -n shop describe deployment/wiki"."""
         namespace = ("-n", self.namespace) if self.namespace else ()
         return shlex.join(
             ("kubectl", *namespace, *verb.split(), f"{self.kind.lower()}/{self.name}", *options)

@@ -1,4 +1,4 @@
-"""The declaration of a rule. It stands beside the code that applies it, and `catalogue` finds it there."""
+"""The `Rule` type. Each rule is declared next to the code that applies it, where `catalogue` finds it."""
 
 from __future__ import annotations
 
@@ -12,14 +12,20 @@ Check = Literal[
     "next-secrets", "renewal", "spreading", "controllers", "administrators", "replicas", "budgets", "rollouts",
     "paused", "in-service", "evictions", "comeback", "admission", "redundancy", "running-backups", "skew", "other",
 ]  # fmt: skip
-"""The scenario that reports a finding; "other" for what may be meant, and counts only on the path of a failure."""
+"""The scenario that reports a finding.
+
+"other" marks a state that may be intended, and is reported only as the cause of another failure.
+"""
 Level = Literal["problem", "warning"]
-"""A problem is red: something fails, and the objects or an observation confirm it. A warning rests on a log or a
-heuristic alone, and is red only with ``--strict``."""
+"""The severity of a finding.
+
+A problem is a failure that the objects or an observation confirm, and is red. A warning is based only on a log or a
+heuristic, and is red only with ``--strict``.
+"""
 DESCRIBE = "`kubectl describe`"
-"""In a remediation: this command, which each finding has for its own object."""
+"""A placeholder in a remediation. Each finding expands it to the full command for its object."""
 LOGS = "logs"
-"""Among the needs of a rule: the logs of containers."""
+"""An entry of `Rule.needs` that stands for container logs."""
 
 
 @dataclass(frozen=True, slots=True, eq=False, repr=False)
@@ -27,23 +33,23 @@ class Rule:
     """One way in which an object can be wrong. Rules are compared by identity: ``finding.rule is NOT_FOUND``.
 
     Attributes:
-        reason: its name, one word in CamelCase; Kubernetes' own where that tells the mechanism.
-        summary: what it finds, in one sentence.
-        remediation: what to do; "" where the mechanism is not known well enough to advise.
-        failing: an example that it reports, in one sentence; "" for the rule of a step whose scenario says it.
-        harmless: an example that looks alike and that it does not report, in one sentence; "" likewise.
-        check: the scenario that reports its findings, unless a finding names another.
-        level: of its findings, unless a second fact raises one.
-        grace: seconds for which the state may last before it counts.
-        needs: the kinds without which it finds nothing, and `LOGS`.
-        permanent: its findings do not pass until somebody changes something, so no scenario waits for that.
-        symptom: it says only that something is not ready; any other finding of the object says more.
-        own_reasons: further reasons under which its findings appear, because the product has a word of its own.
-        former_reasons: those under which releases printed its findings. They still match in users' files and options.
-        idle: its object does nothing, and nothing will start it, so no scenario waits for that.
-        repeats: Kubernetes tries again and again; what has failed for a minute is taken to stay.
-        under_way: the product's reasons that say only that it is still at work; such a finding is a suspect.
-        shallow: it says only where a request ends; an object or a known issue may say why.
+        reason: the rule's CamelCase name. Kubernetes' own reason is used if it identifies the mechanism.
+        summary: what the rule detects, in one sentence.
+        remediation: what to do; "" if the mechanism is not known well enough to advise.
+        failing: a one-sentence example that is reported; "" for a step's rule, which its scenario documents.
+        harmless: a similar one-sentence example that is not reported; "" for a step's rule.
+        check: the scenario that reports the findings, unless a finding names another.
+        level: the severity of the findings, unless corroborating evidence raises it.
+        grace: the number of seconds for which the state may last before it is reported.
+        needs: the resource kinds that the rule must be able to read, and `LOGS` if it reads logs.
+        permanent: the problem does not resolve by itself, so scenarios do not wait for it to clear.
+        symptom: the rule says only that something is not ready; any other finding on the object is more specific.
+        own_reasons: reasons reported by the product itself, which the findings may carry instead of the rule's name.
+        former_reasons: names that earlier releases printed. They still match in users' files and options.
+        idle: the object is inactive and nothing will start it, so scenarios do not wait for it.
+        repeats: Kubernetes keeps retrying; a failure that has lasted a minute is treated as persistent.
+        under_way: the product's reasons that mean only "in progress"; such a finding is a suspect.
+        shallow: the rule says only where a request fails; an object or a known issue may explain why.
 
     """
 
@@ -67,7 +73,7 @@ class Rule:
 
     @property
     def names(self) -> tuple[str, ...]:
-        """Every declared reason under which its findings appear, or did."""
+        """All current and former reasons under which the rule's findings appear."""
         return (self.reason, *self.own_reasons, *self.former_reasons)
 
     def __repr__(self) -> str:

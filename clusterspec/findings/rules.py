@@ -1,4 +1,4 @@
-"""The rules that both the analyzers of a snapshot and probes apply."""
+"""Rules shared by the snapshot analyzers and the probes."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ from clusterspec.findings.rule import Rule
 
 NOT_FOUND = Rule(
     "NotFound",
-    summary="An object that another one needs does not exist.",
+    summary="A referenced object does not exist.",
     remediation="Create it, or correct the name.",
-    failing="A Deployment takes its variables from a Secret that is absent.",
-    harmless="The reference to the absent Secret is marked `optional`.",
+    failing="A Deployment reads environment variables from a Secret that does not exist.",
+    harmless="The reference to the missing Secret is marked `optional`.",
     check="references",
     repeats=True,
 )
@@ -17,23 +17,23 @@ NOT_READY = Rule(
     "NotReady",
     summary="An object is not ready, and gives no reason of its own.",
     remediation="",
-    failing="A pod has run for five minutes, and one of its readiness gates is closed.",
-    harmless="The pod of a Job runs, and is not ready.",
+    failing="A pod has run for five minutes, and one of its readiness gates is still false.",
+    harmless="A Job's pod is running but not ready.",
     check="workloads",
     grace=45,
     symptom=True,
 )
 CORDONED = Rule(
     "Cordoned",
-    summary="A node takes no new pods. It counts where a pod or a volume has no other node.",
-    remediation="Uncordon a worker when its maintenance is over. A control-plane node may be closed on purpose.",
+    summary="A node is cordoned. This is reported if a pod or a volume cannot use any other node.",
+    remediation="Uncordon a worker when its maintenance is over. A control-plane node may be cordoned on purpose.",
     failing="The only node of a local volume is cordoned.",
     harmless="The node has been uncordoned.",
     needs=("Node",),
 )
 QUOTA_NEARLY_FULL = Rule(
     "QuotaNearlyFull",
-    summary="A ResourceQuota is used to 90 % or more.",
+    summary="A ResourceQuota is at least 90% used.",
     remediation="Raise the quota.",
     failing="A namespace has 11 of 11 Services.",
     harmless="A quota of 0 forbids load balancers, and there is none.",
@@ -43,19 +43,19 @@ QUOTA_NEARLY_FULL = Rule(
 )
 TOO_MANY_PODS = Rule(
     "TooManyPods",
-    summary="A node runs 90 % or more of the pods that its kubelet allows.",
+    summary="A node runs 90% or more of the pods that its kubelet allows.",
     remediation="Raise maxPods, or add a node.",
     failing="A node runs 3 of 3 pods.",
-    harmless="Two of these pods have ended.",
+    harmless="Two of these pods have completed.",
     check="addresses",
     needs=("Node", "Pod"),
     permanent=True,
 )
 POD_RANGE_NEARLY_FULL = Rule(
     "PodRangeNearlyFull",
-    summary="Pods have 90 % or more of the addresses of a node's range.",
-    remediation="Give nodes larger ranges, or add a node.",
-    failing="Five pods run on a node with a range of /29.",
+    summary="Pods use at least 90% of the addresses in a node's pod CIDR.",
+    remediation="Give nodes larger pod CIDRs, or add a node.",
+    failing="Five pods run on a node with a /29 pod CIDR.",
     harmless="Cilium ignores that range, and has given the node a larger one.",
     check="addresses",
     needs=("Node", "Pod"),
@@ -63,18 +63,18 @@ POD_RANGE_NEARLY_FULL = Rule(
 )
 POOL_NEARLY_FULL = Rule(
     "PoolNearlyFull",
-    summary="Services have 90 % or more of the addresses of a pool of MetalLB, or of the node ports.",
+    summary="Services use at least 90% of a MetalLB address pool or of the NodePort range.",
     remediation="Add addresses to the pool.",
     failing="Both addresses of a pool are taken.",
-    harmless="The only address of a pool is taken, as is meant.",
+    harmless="A single-address pool is in use, as intended.",
     check="addresses",
     needs=("Service",),
     permanent=True,
 )
 OBJECT_NEARLY_TOO_LARGE = Rule(
     "ObjectNearlyTooLarge",
-    summary="A ConfigMap has 90 % or more of the size that the API accepts.",
-    remediation="Split it.",
+    summary="A ConfigMap has reached at least 90% of the API server's size limit.",
+    remediation="Split the ConfigMap into smaller ones.",
     failing="A ConfigMap has a million bytes.",
     harmless="A ConfigMap has half a million bytes.",
     check="addresses",
@@ -83,8 +83,8 @@ OBJECT_NEARLY_TOO_LARGE = Rule(
 )
 QUOTA_EXCEEDED = Rule(
     "QuotaExceeded",
-    summary="A ResourceQuota is used up, and the API refuses an object for it.",
-    remediation="Raise the quota, or ask for less.",
+    summary="The API server rejects an object because a ResourceQuota is exhausted.",
+    remediation="Raise the quota, or request fewer resources.",
     failing="The third pod of a Deployment would exceed `requests.cpu`.",
-    harmless="It refused a pod once, and the workload has all its pods now.",
+    harmless="The quota rejected a pod earlier, but the workload now has all its pods.",
 )

@@ -1,1 +1,1 @@
-"""Runs that a timer starts, and that never end in silence."""
+"""Scheduled, unattended runs that always report their outcome."""

@@ -1,4 +1,4 @@
-"""Run the specification without a person, as `clusterspec nightly` does: python -m nightly --inventory=FILE.
+"""Run the specification unattended, as `clusterspec nightly` does: python -m nightly --inventory=FILE.
 
 Exit status: 0 green, 1 red, 2 unknown, 3 refused. docs/nightly.md explains it.
 """
@@ -63,7 +63,7 @@ def main(
 
 
 def _arguments(root: Path, arguments: list[str] | None) -> argparse.Namespace:
-    """The command line, with the one inventory, shard and folder that this process has by its index."""
+    """Parse the command line, and select this process's inventory, shard and run folder by its index."""
     parser = _parser(root)
     given = parser.parse_args(arguments)
     try:
@@ -93,14 +93,14 @@ def _parser(root: Path) -> argparse.ArgumentParser:
         dest="tier",
         choices=PROFILES,
         default="conformance",
-        help="the scenarios (conformance)",
+        help="the scenarios to run (default: conformance)",
     )
     parser.add_argument(
         "--run-dir",
         type=Path,
         default=root / "reports/out",
         metavar="FOLDER",
-        help="the folder of saved runs (reports/out)",
+        help="the folder of saved runs (default: reports/out)",
     )
     parser.add_argument(
         "--confirm-target",
@@ -108,22 +108,22 @@ def _parser(root: Path) -> argparse.ArgumentParser:
         help="name of a cluster, other than the lab, that may be disrupted",
     )
     parser.add_argument(
-        "--gate", choices=gate.STEPS, help="run before and after an upgrade; the difference decides"
+        "--gate", choices=gate.STEPS, help="run before and after an upgrade, and compare the results"
     )
     parser.add_argument(
         "--shard",
         type=command.shard,
         metavar="I/N@NIGHT",
-        help="run one of N parts of the scenarios; 0/N waits for the others and ends the night. NIGHT: any name that "
-        "only these processes have",
+        help="run shard I of N; shard 0 waits for the others, merges their results and reports them. "
+        "NIGHT is any name that is unique to this nightly run",
     )
     parser.add_argument(
-        "--test-channels", action="store_true", help="only send a test message by each channel"
+        "--test-channels", action="store_true", help="only send a test message to each notification channel"
     )
     parser.add_argument(
         "--first-heartbeat",
         action="store_true",
-        help="only try the cluster and each channel, and send a heartbeat",
+        help="only test access to the cluster and each channel, and send a heartbeat",
     )
     return parser
 

@@ -1,4 +1,4 @@
-"""Copies the report of a night to a bucket of an S3 server, with the names that it has in the folder of saved runs."""
+"""Uploads a nightly run's reports to an S3 bucket, using the same layout as the folder of saved runs."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ _OTHER_REGION = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})
 
 
 def copied(order: Order, run_id: str) -> Iterator[str]:
-    """Copy the documents of a run, below the name of the cluster; yield why that failed."""
+    """Upload a run's reports under the cluster's name. Yield an error message if that fails."""
     cluster, bucket = order.inventory.cluster.name, order.inventory.nightly.bucket
     if bucket is None:
         return
     folder = store.run_folder(order.out, run_id)
-    # One that is missing has been reported.
+    # Missing reports were already flagged by the publication check.
     found = {name: (folder / name).read_bytes() for name in publish.DOCUMENTS if (folder / name).is_file()}
     places = ("",) if _repeats(order, run_id) else (f"runs/{run_id}/", "")
     objects = {f"{cluster}/{place}{name}": content for place in places for name, content in found.items()}
@@ -39,7 +39,7 @@ def copied(order: Order, run_id: str) -> Iterator[str]:
 
 
 def _repeats(order: Order, run_id: str) -> bool:
-    """Whether a run says the same as the one before it on that day. Nothing is ever removed from a bucket."""
+    """Whether a run repeats the same day's previous result. Buckets are never pruned, so repeats add up."""
     place = order.inventory.cluster.name, order.file.stem
     match history.consult(order.out, lambda index: index.runs(*place, limit=2)):
         case [last, before] if last.id == run_id and store.day(before.id) == store.day(run_id):
@@ -49,7 +49,7 @@ def _repeats(order: Order, run_id: str) -> bool:
 
 
 def test(order: Order, bucket: Bucket) -> None:
-    """Write an object that has no meaning. Raises ``NotDelivered`` or ``Problem``."""
+    """Upload a test object. Raises ``NotDelivered`` or ``Problem``."""
     _write(order, bucket, {f"{order.inventory.cluster.name}/test.txt": b"A test of clusterspec.\n"})
 
 
@@ -67,7 +67,7 @@ def _write(order: Order, bucket: Bucket, objects: Mapping[str, bytes]) -> None:
 
 
 def _pool(url: str) -> urllib3.PoolManager:
-    """Connections with the authorities, the proxy and the retries of the other channels."""
+    """Create a connection pool with the same CA bundle, proxy and retries as the other channels."""
     trusted = authorities()
     settings: dict[str, Any] = {
         "timeout": SECONDS,
@@ -89,12 +89,12 @@ def _put(client: Minio, bucket: Bucket, name: str, content: bytes) -> None:
             if refused.code in _OTHER_REGION
             else ""
         )
-        raise NotDelivered(f"the answer is {refused.code}{hint}") from None
+        raise NotDelivered(f"the response is {refused.code}{hint}") from None
     except (MinioException, ParseError):
-        raise NotDelivered("the answer is an error, and not one of S3") from None
+        raise NotDelivered("the server returned an error that is not in S3 format") from None
     except urllib3.exceptions.HTTPError as error:
         raise unanswered(error) from None
     except ValueError:
         raise NotDelivered(f"S3 permits no bucket with the name {bucket.name!r}, or no such key") from None
     if not stored.etag:
-        raise NotDelivered("the answer is not that of an S3 server: it has no ETag")
+        raise NotDelivered("the response is not from an S3 server: it has no ETag")

@@ -1,4 +1,4 @@
-"""Reports a night by every channel of the inventory. One that fails is reported by the others."""
+"""Reports a nightly run through every configured channel. The others report a channel that fails."""
 
 from __future__ import annotations
 
@@ -21,12 +21,15 @@ from clusterspec.reports.findings import Compared, Seen
 WORKS = "works"
 _CHANNELS = ("notifications", "issues", "heartbeat")
 _ISSUE = "issue"
-"""Among the readers of findings, beside the fingerprints of addresses."""
+"""The recipient key of the issue tracker. Other recipients are keyed by their address fingerprint."""
 
 
 @dataclass
 class _Books:
-    """The memory and the figures of the nights of an order. unread: why the file of the memory must stay as it is."""
+    """Sends a run's messages and keeps the nightly state file and metrics up to date.
+
+    ``unread`` holds the errors from reading the state file. If there are any, the file must not be overwritten.
+    """
 
     order: Order
     known: Memory
@@ -40,7 +43,7 @@ class _Books:
         return cls(order, found[-1].of_channels(channels), unread)
 
     def saved(self, night: Night | None, due: float = 0.0) -> Iterator[str]:
-        """Write both; yield why that failed. due: when the night that runs must have ended."""
+        """Write the metrics and the state file, and yield any errors. ``due`` is the running run's deadline."""
         order, settings = self.order, self.order.inventory.nightly
         if folder := settings.metrics:
             place = (folder, order.inventory.cluster.name, order.tier)
@@ -50,14 +53,14 @@ class _Books:
         yield from self.unread or tried("memory", lambda: memory.write(order.memory, self.known))
 
     def sent(self, channel: str, night: Night, send: Callable[[], object]) -> list[str]:
-        """Send by a channel and note the result; return why it failed."""
+        """Send through a channel, record the delivery in the state, and return any errors."""
         problems = [*tried(channel, send)]
         known = self.known
         self.known = known.with_failure(channel) if problems else known.with_delivery(channel, night.finished)
         return problems
 
     def notify(self, name: str, night: Night) -> None:
-        """Notify each address that lacks this outcome, these findings, or the call to pin.
+        """Notify each address that has not yet received this outcome, these findings or the pins reminder.
 
         Raises ``NotDelivered`` or ``Problem``.
         """
@@ -91,7 +94,7 @@ class _Books:
         notifications.raise_for(failed)
 
     def track(self, tracker: Issues, night: Night) -> None:
-        """Open, continue or close the issue. Raises ``NotDelivered`` or ``Problem``."""
+        """Open, comment on or close the issue. Raises ``NotDelivered`` or ``Problem``."""
         found = self._news(_ISSUE, night)
         comment = news.told(night, found) if found.new or found.mended else None
         issues.update(tracker, self.order.key(tracker.credential), night, comment)
@@ -99,14 +102,18 @@ class _Books:
             self.known = replace(self.known, findings={**self.known.findings, _ISSUE: news.still_open(found)})
 
     def _news(self, reader: str, night: Night) -> Compared[Seen]:
-        """A memory of an earlier release has no findings: its readers know those of this night."""
+        """Compare the findings with those that a recipient already received.
+
+        State files from earlier releases list no findings, so their recipients are assumed to know the current ones.
+        """
         return news.since(self.known.findings.get(reader, night.findings), night)
 
 
 def begin(order: Order, started: float | None = None) -> Iterator[str]:
-    """Report that a night begins; yield a sentence for each channel that fails.
+    """Report that a nightly run has started. Yield an error message for each channel that fails.
 
-    started: its Unix time, by default now. Healthchecks ends only a run whose `Night.started` is the same.
+    ``started`` is the Unix start time, by default now. It must equal `Night.started`, because Healthchecks matches
+    the end of a run to its start.
     """
     books, settings = _Books.of(order), order.inventory.nightly
     now = time.time() if started is None else started
@@ -117,9 +124,9 @@ def begin(order: Order, started: float | None = None) -> Iterator[str]:
 
 
 def end(order: Order, night: Night) -> Iterator[str]:
-    """Report the outcome of a night; yield a sentence for each channel that fails.
+    """Report the outcome of a nightly run. Yield an error message for each channel that fails.
 
-    A night in a maintenance window is only recorded, and its heartbeat repeats the state of the one before.
+    A run in a maintenance window is only recorded, and its heartbeat repeats the previous state.
     """
     books, settings = _Books.of(order), order.inventory.nightly
     before = books.known
@@ -148,7 +155,7 @@ def end(order: Order, night: Night) -> Iterator[str]:
 
 
 def test(order: Order) -> Mapping[str, str]:
-    """Send a test message by every channel; return the result of each."""
+    """Send a test message through every channel, and return each channel's result."""
     found = _tested(order)
     if beat := order.inventory.nightly.heartbeat:
         found["heartbeat"] = (
@@ -160,9 +167,9 @@ def test(order: Order) -> Mapping[str, str]:
 
 
 def first_heartbeat(order: Order) -> Mapping[str, str]:
-    """Test every channel, and if all work, start the clocks of the heartbeat and of the alerts.
+    """Test every channel and, if all work, start the timers of the heartbeat monitor and the alerts.
 
-    Returns the result of each channel. An alarm of earlier nights stays.
+    Return each channel's result. An alarm raised by an earlier run is not cleared.
     """
     settings, found = order.inventory.nightly, _tested(order)
     folders = {"metrics": settings.metrics, "pages": settings.pages, "saved runs": order.out}
@@ -172,7 +179,7 @@ def first_heartbeat(order: Order) -> Mapping[str, str]:
         return {**found, "heartbeat": "The heartbeat failed: the inventory has no [nightly.heartbeat]."}
     if set(found.values()) != {WORKS}:
         return {**found, "heartbeat": "not sent"} if beat else found
-    books, said = _Books.of(order), f"The nights of {order.inventory.cluster.name} are installed."
+    books, said = _Books.of(order), f"Nightly runs of {order.inventory.cluster.name} are installed."
     well = not books.known.alarmed
     if beat:
         found["heartbeat"] = _result(
@@ -187,7 +194,7 @@ def first_heartbeat(order: Order) -> Mapping[str, str]:
 def _tested(order: Order) -> dict[str, str]:
     settings, tests = order.inventory.nightly, dict[str, Callable[[], object]]()
     if name := settings.notifications:
-        title = f"A test of the nights of {order.inventory.cluster.name}"
+        title = f"Test message from the nightly runs of {order.inventory.cluster.name}"
         tests["notifications"] = lambda: notifications.send(order.key(name), title, "Nothing is wrong.")
     if tracker := settings.issues:
         tests["issues"] = lambda: issues.test(tracker, order.key(tracker.credential))

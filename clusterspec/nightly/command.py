@@ -1,4 +1,4 @@
-"""What ``clusterspec nightly`` and ``python -m nightly`` do with their options."""
+"""The implementation shared by ``clusterspec nightly`` and ``python -m nightly``."""
 
 # ruff: noqa: T201 - a command prints
 
@@ -23,19 +23,19 @@ from clusterspec.nightly.outcome import Outcome
 from clusterspec.runner.options import find_own_tools
 
 INTERRUPTED = 128 + signal.SIGTERM
-"""The exit status of a shard or gate that was ended from outside: it has no outcome, and may be run again."""
+"""The exit status of an interrupted shard or upgrade gate, which has no outcome and may be run again."""
 
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """The exit status of a command, and what it has printed as data."""
+    """A command's exit status and its data for JSON output."""
 
     status: int
     data: Mapping[str, object] = field(default_factory=dict[str, object])
 
 
 def shard(written: str) -> Shard:
-    """The shard that is written as I/N@NIGHT. Raises ValueError."""
+    """Parse a shard in the form I/N@NIGHT. Raises ValueError."""
     found = re.fullmatch(r"(\d{1,4})/(\d{1,4})@([\w-]{1,200})", written)
     if found is None or not int(found[2]):
         raise ValueError(f"--shard: {written} is not I/N@NIGHT, such as 1/3@monday")
@@ -43,7 +43,7 @@ def shard(written: str) -> Shard:
 
 
 def chosen(files: Sequence[Path], index: Shard | None, out: Path) -> tuple[Path, Shard | None, Path]:
-    """The one inventory, shard and folder of saved runs that this process has by its index. Raises ValueError."""
+    """Select this process's inventory, shard and run folder by its shard index. Raises ValueError."""
     which, own = 0, index
     if index:
         which, number = divmod(index.number, index.of + 1)
@@ -60,7 +60,7 @@ def chosen(files: Sequence[Path], index: Shard | None, out: Path) -> tuple[Path,
 
 
 def prepare() -> None:
-    """Make this process ready for a night, before its inventory is read."""
+    """Set up signals, credentials and tools for a nightly run, before the inventory is loaded."""
     signal.signal(signal.SIGTERM, _interrupt)
     if files := os.environ.get("KUBECONFIG"):  # pytest runs in another folder
         listed = (Path(each).expanduser().absolute() for each in files.split(os.pathsep) if each)
@@ -70,9 +70,10 @@ def prepare() -> None:
 
 
 def take_credentials() -> None:
-    """Set a variable for each credential with a name in capitals. One named …CONFIG is the path of its file.
+    """Export each upper-case file in $CREDENTIALS_DIRECTORY as an environment variable.
 
-    The folder is that of systemd, or a Secret as a volume, which also has folders of its own.
+    A variable whose name ends in CONFIG gets the file's path instead of its content. The directory is either
+    systemd's or a mounted Secret, which also contains subdirectories.
     """
     folder = Path(os.environ.get("CREDENTIALS_DIRECTORY", os.devnull))
     for file in folder.iterdir() if folder.is_dir() else ():
@@ -84,12 +85,12 @@ def take_credentials() -> None:
                 name, str(file) if name.endswith("CONFIG") else userfiles.text(file).rstrip("\n")
             )
         except (OSError, ValueError):
-            # The night goes on: the other channels report what then fails.
+            # Continue, so that the other channels can report the resulting failures.
             print(f"problem: The credential {name} cannot be read as text.", file=sys.stderr)
 
 
 def run(order: Order, *, test: bool = False, first: bool = False) -> Result:
-    """Run a night or a shard, or only test the channels or send the first heartbeat."""
+    """Execute a nightly run or a shard, or only test the channels or send the first heartbeat."""
     order = own_pins.used(order)
 
     def chosen_work() -> Result:
@@ -104,7 +105,7 @@ def run(order: Order, *, test: bool = False, first: bool = False) -> Result:
 
 
 def guarded(work: Callable[[], Result]) -> Result:
-    """Return the result of a command's work, or the exit status of what has ended it."""
+    """Call ``work``, and convert a refusal, error or interruption into a result with an exit status."""
     try:
         return work()
     except Refused as refused:

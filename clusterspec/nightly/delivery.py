@@ -1,4 +1,4 @@
-"""Sends requests to the services that watch over nights. No error contains an address, which may be a secret."""
+"""HTTP requests with retries for the notification channels. Errors omit URLs, which may be secret."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from clusterspec.probes.waiting import SYSTEM
 T = TypeVar("T")
 
 SECONDS = 10.0
-"""How long a server may be silent in one attempt."""
+"""The socket timeout of one attempt, in seconds."""
 DEADLINE = 60.0
 """The maximum time for a request with all its attempts."""
 PASSING = frozenset({408, 429, 500, 502, 503, 504})
@@ -43,7 +43,7 @@ class NotDelivered(Exception):
 
 
 class Busy(NotDelivered):
-    """Another attempt may succeed. pause: the seconds that the server has asked for."""
+    """A temporary failure. ``pause`` is the server's Retry-After value in seconds."""
 
     def __init__(self, why: str, pause: float = 0.0) -> None:
         super().__init__(why)
@@ -51,7 +51,7 @@ class Busy(NotDelivered):
 
 
 class Rejected(NotDelivered):
-    """The server has answered with a status of 400 or above that is final."""
+    """The server returned an error status that retrying will not fix."""
 
     def __init__(self, why: str, status: int, body: bytes = b"") -> None:
         super().__init__(why)
@@ -59,7 +59,7 @@ class Rejected(NotDelivered):
 
 
 def tried(channel: str, send: Callable[[], object]) -> Iterator[str]:
-    """Yield why a channel failed, if it did."""
+    """Call ``send``, and yield an error message if the channel fails."""
     try:
         send()
     except NotDelivered as why:
@@ -68,14 +68,14 @@ def tried(channel: str, send: Callable[[], object]) -> Iterator[str]:
         yield f"The {channel} failed: {problem.says}."
     except OSError as error:
         yield f"The {channel} could not be written: {error.strerror or type(error).__name__}."
-    except Exception as error:  # noqa: BLE001 - the other channels go on; the text may have a secret
+    except Exception as error:  # noqa: BLE001 - the other channels continue; the message may contain a secret
         yield f"The {channel} failed: {type(error).__name__}."
 
 
 def bounded(action: Callable[[], T]) -> T:
     """Return the result of an action, or raise ``NotDelivered`` after ``DEADLINE``.
 
-    The timeouts of sockets bound neither the look-up of a name nor an answer that trickles.
+    Socket timeouts do not limit a DNS lookup or a slowly trickling response.
     """
     result = Future[T]()
 
@@ -87,7 +87,7 @@ def bounded(action: Callable[[], T]) -> T:
 
     threading.Thread(target=run, daemon=True).start()
     if not wait([result], DEADLINE).done:
-        raise NotDelivered(f"no complete answer within {DEADLINE:g} s")
+        raise NotDelivered(f"no complete response within {DEADLINE:g} s")
     return result.result()
 
 
@@ -110,18 +110,18 @@ def retried(attempt: Callable[[], T]) -> T:
 
 
 def authorities() -> str:
-    """The file with the trusted certificates: that of a variable of requests or curl, else what all clients trust."""
+    """Return the CA bundle from REQUESTS_CA_BUNDLE or CURL_CA_BUNDLE, or else the default bundle."""
     named = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
     return str(extend_bundle(Path(named)) if named else trusted())
 
 
 def unanswered(error: Exception) -> NotDelivered:
-    """The failure for an error of requests or urllib3, whose own text has the address."""
+    """Convert a requests or urllib3 error, whose message contains the URL, into a safe one."""
     if "CERTIFICATE_VERIFY_FAILED" in str(error):
         return NotDelivered(
             "its certificate is not trusted: set cluster.ca_file or REQUESTS_CA_BUNDLE to its CA certificate"
         )
-    return Busy(f"no answer ({type(error).__name__})")
+    return Busy(f"no response ({type(error).__name__})")
 
 
 def request(
@@ -133,7 +133,7 @@ def request(
     text: str | None = None,
     json: Any = None,
 ) -> requests.Response:
-    """As ``once``, with further attempts: only for a request that may arrive twice."""
+    """Send a request with retries. Use this only for requests that are safe to repeat."""
     return retried(lambda: once(method, url, headers=headers, query=query, text=text, json=json))
 
 
@@ -146,10 +146,10 @@ def once(
     text: str | None = None,
     json: Any = None,
 ) -> requests.Response:
-    """Return the answer to one request, if its status is 2xx. The caller checks that it is the service's own.
+    """Send one request and return its 2xx response. The caller must check that the right service responded.
 
     Raises:
-        NotDelivered: it was refused or redirected, or there was no answer.
+        NotDelivered: the request was rejected or redirected, or got no response.
 
     """
     with _Session() as session:
@@ -161,7 +161,7 @@ def once(
                 params=dict(query or {}),
                 data=None if text is None else text.encode(),
                 json=json,
-                auth=lambda sent: sent,  # or an entry of ~/.netrc replaces the token
+                auth=lambda sent: sent,  # stops ~/.netrc from replacing the token
                 timeout=SECONDS,
                 verify=authorities(),
                 stream=True,
@@ -179,7 +179,7 @@ def once(
 
 def _check(answer: requests.Response) -> None:
     status = answer.status_code
-    said = f"the answer is {status} {answer.reason}".strip()
+    said = f"the response is {status} {answer.reason}".strip()
     if answer.is_redirect:
         host = urlsplit(urljoin(answer.url, answer.headers["Location"])).hostname
         raise NotDelivered(f"{said}, a redirect to {host}: write the final address into the inventory")
@@ -198,7 +198,7 @@ def _pause(answer: requests.Response) -> float:
 
 class _Session(requests.Session):
     def get_redirect_target(self, resp: requests.Response) -> str | None:
-        """Follow only what keeps the method and the encryption: after 301, 302 or 303 a POST becomes a GET."""
+        """Follow only redirects that keep the method and TLS. After 301, 302 or 303, a POST becomes a GET."""
         target = super().get_redirect_target(resp)
         if target is None or resp.status_code not in {307, 308}:
             return None

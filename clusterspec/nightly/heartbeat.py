@@ -1,4 +1,4 @@
-"""Reports each night to an endpoint that raises an alarm if it receives nothing.
+"""Reports each nightly run to a monitor (Healthchecks or Gatus) that raises an alarm if it receives nothing.
 
 Sources: ``hc/api/views.py`` and the pinging API's manual of Healthchecks; ``api/external_endpoint.go`` of Gatus 5.
 """
@@ -18,18 +18,18 @@ from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.provisioning.secret import Secret
 
 _PING_BYTES = 10_000
-"""What a self-hosted Healthchecks keeps of a body by default."""
+"""The number of body bytes that a self-hosted Healthchecks stores by default."""
 _ERROR_BYTES = 3_000
-"""Gatus reads the reason from the query, and the whole head of a request into 8 KiB, or 4 KiB if so configured."""
+"""Gatus takes the error from the query string, and limits request headers to 8 KiB (4 KiB if configured)."""
 _RECORDED = frozenset({(200, "OK"), (201, "Created")})
 _HOUR = 3600
 _SHORT_GRACE = 30
-"""Minutes for a night of a small profile, which on a broken cluster waits for its timeouts."""
-_OTHER_SERVER = "the answer is not that of Healthchecks: check nightly.heartbeat.url"
+"""The grace time in minutes for a small profile, whose run waits for timeouts on a broken cluster."""
+_OTHER_SERVER = "the response is not from Healthchecks: check nightly.heartbeat.url"
 
 
 def begin(heartbeat: Heartbeat, key: Secret, started: float) -> None:
-    """Report that a night has begun, so that Healthchecks also raises an alarm if it does not end.
+    """Report that a run has started, so that Healthchecks also raises an alarm if it does not end.
 
     Gatus has no such message. Raises ``NotDelivered``.
     """
@@ -45,9 +45,9 @@ def end(
     *,
     well: bool | None = None,
 ) -> None:
-    """Report the outcome. problems: of the other channels, which then need attention as well.
+    """Report a run's outcome, including the ``problems`` of other channels, which also need attention.
 
-    well: whether to report a success, whatever the outcome. Raises ``NotDelivered``.
+    ``well`` overrides whether a success is reported. Raises ``NotDelivered``.
     """
     well = is_well(night, problems) if well is None else well
     if heartbeat.kind == "healthchecks":
@@ -59,12 +59,12 @@ def end(
 
 
 def is_well(night: Night, problems: tuple[str, ...]) -> bool:
-    """Whether the end of a night is a success."""
+    """Whether the run is green and all other channels worked."""
     return night.outcome is Outcome.GREEN and not problems
 
 
 def arm(heartbeat: Heartbeat, key: Secret, said: str, *, well: bool = True) -> None:
-    """Send a result without a night: a new check of Healthchecks waits for nothing until it has had one.
+    """Send an initial result, because Healthchecks monitors a new check only after its first ping.
 
     Raises ``NotDelivered``.
     """
@@ -75,9 +75,9 @@ def arm(heartbeat: Heartbeat, key: Secret, said: str, *, well: bool = True) -> N
 
 
 def test(heartbeat: Heartbeat, key: Secret) -> bool:
-    """Send a message that changes nothing; returns whether there is one. Gatus counts every message as a result.
+    """Send a test message that does not change the monitor's state, and return whether one was sent.
 
-    Raises ``NotDelivered``.
+    Nothing is sent to Gatus, which counts every message as a result. Raises ``NotDelivered``.
     """
     if heartbeat.kind == "healthchecks":
         _ping(heartbeat, key, "log", "A test of clusterspec.")
@@ -86,9 +86,9 @@ def test(heartbeat: Heartbeat, key: Secret) -> bool:
 
 
 def advice(heartbeat: Heartbeat, deadline: float, every: int | None = None) -> str:
-    """What to set at the endpoint, so that it alarms at the first bad night, and not at a long one.
+    """Recommend monitor settings that alert on the first failed run, but not on a slow one.
 
-    every: the minutes between two nights, if that is not a day.
+    ``every`` is the interval between runs in minutes, if they are not daily.
     """
     # One more hour for the random delay of the timer, and for a run to restore what it broke.
     hours = math.ceil(deadline / _HOUR) + 1
@@ -104,7 +104,7 @@ def advice(heartbeat: Heartbeat, deadline: float, every: int | None = None) -> s
 
 
 def _said(night: Night, problems: tuple[str, ...], limit: int, size: messages.Size) -> str:
-    """Both services pass the text on to chats. No other channel has the problems, so they are never left out."""
+    """Format a message that is safe to forward to chats. Always include the other channels' problems."""
     listed = "".join(f"\n- {each}" for each in problems)
     end = messages.fitted(messages.inert(listed), limit // 2, size)
     return messages.fitted(messages.inert(night.text), limit - size(end), size) + end
@@ -127,7 +127,7 @@ def _ping(
         except Rejected as rejected:
             if rejected.status != HTTPStatus.NOT_FOUND:
                 raise
-            # To an address that is none of a ping, Healthchecks answers with a page.
+            # For a URL that is not a ping URL, Healthchecks returns an HTML page.
             raise NotDelivered(
                 f"{unknown if rejected.body == b'not found' else _OTHER_SERVER} (404)"
             ) from None
@@ -152,9 +152,9 @@ def _result(heartbeat: Heartbeat, key: Secret, error: str, seconds: float, *, we
     headers = {"Authorization": f"Bearer {key.reveal().strip()}"}
     answer = request("POST", heartbeat.url, headers=headers, query=query)
     if (answer.status_code, answer.content) != (200, b""):
-        raise NotDelivered("the answer is not that of Gatus: check nightly.heartbeat.url")
+        raise NotDelivered("the response is not from Gatus: check nightly.heartbeat.url")
 
 
 def _run(heartbeat: Heartbeat, started: float) -> dict[str, str]:
-    """Healthchecks matches the end of a run with its beginning by a UUID."""
+    """Return the run id (a UUID) by which Healthchecks matches the end of a run to its start."""
     return {"rid": str(uuid.uuid5(uuid.NAMESPACE_URL, f"{heartbeat.url} {started}"))}

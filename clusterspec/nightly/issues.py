@@ -1,4 +1,4 @@
-"""Keeps one issue in Gitea or Forgejo open while nights are red."""
+"""Keeps one Gitea or Forgejo issue open for as long as the nightly runs are red."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from clusterspec.provisioning.secret import Secret
 
 _BODY_BYTES = 60_000
 _PAGES = 200
-"""The most pages of 50 open issues that are read."""
+"""The maximum number of pages to read, with 50 open issues per page."""
 
 
 def update(issues: Issues, token: Secret, night: Night, news: Night | None = None) -> None:
-    """Open an issue for a red night if none is open, and close it after a green one. Raises ``NotDelivered``.
+    """Open an issue after a red run if none is open, and close it after a green run.
 
-    A night without a verdict changes nothing. A green one also closes the issues of the profiles that it covers.
-    news: the night as it is told in a comment to an issue that is open already.
+    A run without a verdict changes nothing. A green run also closes the issues of the profiles that it covers.
+    ``news`` is posted as a comment if an issue is already open. Raises ``NotDelivered``.
     """
     title = _title(night.cluster, night.tier)
     body = messages.fenced(messages.fitted(night.text, _BODY_BYTES)) if night.reasons else night.text
@@ -40,7 +40,7 @@ def update(issues: Issues, token: Secret, night: Night, news: Night | None = Non
 
 def keep_open(issues: Issues, token: Secret, title: str, body: str) -> None:
     """Open an issue unless one with this title is open. Raises ``NotDelivered``."""
-    # Each attempt looks first: the answer to the one before may have been lost, and not its request.
+    # Each attempt searches first, because the previous request may have succeeded with its response lost.
     retried(lambda: _open(issues, token, title, body))
 
 
@@ -59,14 +59,14 @@ def test(issues: Issues, token: Secret) -> None:
     """Check that the token may list issues and open one, and change nothing. Raises ``NotDelivered``."""
     opened(issues, token, "")
     try:
-        # The rights are checked before the form, which is invalid without a title.
+        # Gitea checks permissions before it validates the form, which is invalid without a title.
         retried(lambda: _ask(issues, token, "POST", "", {"title": ""}))
     except Rejected as rejected:
         if rejected.status == HTTPStatus.UNPROCESSABLE_ENTITY:
             return
         hint = ": the token needs the scope write:issue" if rejected.status == HTTPStatus.FORBIDDEN else ""
         raise NotDelivered(f"no issue can be opened, as {rejected}{hint}") from None
-    raise NotDelivered("the answer is not that of Gitea, which refuses an issue without a title")
+    raise NotDelivered("the response is not from Gitea, which refuses an issue without a title")
 
 
 def _title(cluster: str, profile: str) -> str:
@@ -77,11 +77,11 @@ def _open(issues: Issues, token: Secret, title: str, body: str) -> None:
     if next(_numbers(issues, token, [title]), None) is None:
         made = _created(_ask(issues, token, "POST", "", {"title": title, "body": body}))
         if made.get("title") != title:
-            raise NotDelivered("the answer is not the new issue")
+            raise NotDelivered("the response is not the new issue")
 
 
 def _close(issues: Issues, token: Secret, number: int, comment: str) -> None:
-    # Closed first: an issue that cannot be closed would get a comment each night.
+    # Close before commenting. Otherwise an issue that cannot be closed would get a comment on every run.
     changed = retried(lambda: _ask(issues, token, "PATCH", f"/{number}", {"state": "closed"}))
     if _created(changed).get("state") != "closed":
         raise NotDelivered(f"issue {number} is still open")
@@ -89,7 +89,7 @@ def _close(issues: Issues, token: Secret, number: int, comment: str) -> None:
 
 
 def _numbers(issues: Issues, token: Secret, titles: Collection[str]) -> Iterator[int]:
-    """The open issues with one of these titles. Not by the search, whose index lags behind."""
+    """Yield the numbers of open issues with these titles. The search API is avoided: its index lags."""
     for page in range(1, _PAGES + 1):
         query = {"state": "open", "type": "issues", "limit": "50", "page": str(page)}
         answer = _ask(issues, token, "GET", "", query=query)
@@ -97,7 +97,7 @@ def _numbers(issues: Issues, token: Secret, titles: Collection[str]) -> Iterator
         if not isinstance(found, list) or not all(
             isinstance(each, dict) for each in cast("list[Any]", found)
         ):
-            raise NotDelivered("the answer is no list of issues")
+            raise NotDelivered("the response is not a list of issues")
         listed = cast("list[dict[str, Any]]", found)
         yield from (int(each["number"]) for each in listed if each.get("title") in titles)
         if "next" not in answer.links:
@@ -106,10 +106,10 @@ def _numbers(issues: Issues, token: Secret, titles: Collection[str]) -> Iterator
 
 
 def _created(answer: requests.Response) -> dict[str, Any]:
-    """The object that a request has written; Gitea answers 201 also to a change."""
+    """Return the object that a request wrote. Gitea also responds with 201 to an update."""
     found = _json(answer)
     if answer.status_code != HTTPStatus.CREATED or not isinstance(found, dict):
-        raise NotDelivered(f"the answer is {answer.status_code}, and does not have what was written")
+        raise NotDelivered(f"the response is {answer.status_code}, and does not contain the written object")
     return cast("dict[str, Any]", found)
 
 
@@ -117,7 +117,7 @@ def _json(answer: requests.Response) -> object:
     try:
         return answer.json()
     except ValueError:
-        raise NotDelivered("the answer is not JSON") from None
+        raise NotDelivered("the response is not JSON") from None
 
 
 def _ask(

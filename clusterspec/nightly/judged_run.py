@@ -1,4 +1,4 @@
-"""Runs scenarios once, and judges the saved record."""
+"""Runs scenarios once and evaluates the saved run."""
 
 from __future__ import annotations
 
@@ -23,9 +23,10 @@ _UNPINNED = "No scenario is pinned, so that a missing one would not be noticed: 
 
 @dataclass(frozen=True, slots=True)
 class Judgement:
-    """The outcome of one run, with its record if it has one. reasons: as those of a night.
+    """The outcome of one run, with its record if one was saved.
 
-    blind: those of them that say why the record cannot be relied on.
+    ``reasons`` lists what is wrong, most important first. ``blind`` is the subset that says why the record is
+    unreliable.
     """
 
     outcome: Outcome
@@ -43,14 +44,14 @@ class Judgement:
 
     @property
     def remarks(self) -> tuple[str, ...]:
-        """Its warnings, and what it has not judged."""
+        """The run's warnings, and notes on what was not checked."""
         if not (self.run and self.judged):
             return ()
         excused = [each for each in self.judged.results if pins.is_excused(self.run, each)]
         return (
             *pins.outdated(self.run, self.judged.results),
             *summary.remarks(digest(self.run, self.judged)),
-            *(f"not judged: {gap}" for gap in unsupported(excused)),
+            *(f"not checked: {gap}" for gap in unsupported(excused)),
         )
 
     @property
@@ -61,18 +62,18 @@ class Judgement:
 
 @dataclass(frozen=True, slots=True)
 class Shelf:
-    """The saved runs in a folder, from before a run has started."""
+    """Remembers which runs a folder contained, in order to find the run that is added next."""
 
     out: Path
     before: frozenset[str] = field(default_factory=frozenset[str])
 
     @classmethod
     def now(cls, out: Path) -> Shelf:
-        """The runs that exist now."""
+        """Record the runs that exist now."""
         return cls(out, frozenset(each.name for each in store.folders(out)))
 
     def added(self) -> Run:
-        """The newest run that has begun since. Raises ``store.UnreadableRun``."""
+        """Load the newest run that was added since then. Raises ``store.UnreadableRun``."""
         new = [each for each in store.folders(self.out) if each.name not in self.before]
         if not new:
             raise store.UnreadableRun("The run left no record.")
@@ -82,9 +83,10 @@ class Shelf:
 def specification(
     order: Order, within: float, selection: Sequence[str] | None = None, how: Sequence[str] = ()
 ) -> Judgement:
-    """Run the scenarios of the profile once, for so many seconds at most, and judge the record.
+    """Run the profile's scenarios for at most ``within`` seconds, and evaluate the saved run.
 
-    selection: the options that select other scenarios. how: options that select none.
+    ``selection`` replaces the profile's pytest selection options. ``how`` holds extra options that do not affect the
+    selection.
     """
     shelf, selected = Shelf.now(order.out), PROFILES[order.tier] if selection is None else selection
     number = order.inventory.nightly.workers
@@ -95,7 +97,7 @@ def specification(
 
 
 def judged(ended: Ended, shelf: Shelf, selection: str, *, needs_pins: bool = True) -> Judgement:
-    """Judge the run that has been added to the shelf. selection: the options that may narrow it."""
+    """Evaluate the run that pytest just saved. ``selection`` holds the options allowed to narrow it."""
     blind = [ended.why_unknown] if ended.why_unknown else []
     try:
         run = shelf.added()
@@ -105,16 +107,17 @@ def judged(ended: Ended, shelf: Shelf, selection: str, *, needs_pins: bool = Tru
 
 
 def without_record(blind: Sequence[str]) -> Judgement:
-    """The judgement of a run of which nothing is known but these sentences."""
+    """Return an unknown outcome, with these reasons, for a run that saved no record."""
     return Judgement(Outcome.UNKNOWN, tuple(blind), blind=tuple(blind))
 
 
 def concluded(
     run: Run, blind: Sequence[str], selection: str, *, failed: bool = False, needs_pins: bool = True
 ) -> Judgement:
-    """Judge a record. blind: why it cannot be relied on. failed: whether pytest says so.
+    """Evaluate a saved run.
 
-    needs_pins: false for a night that makes the first pins itself.
+    ``blind`` lists reasons why the record is unreliable, and ``failed`` says whether pytest reported a failure.
+    ``needs_pins`` is false for a run that creates the first pins file itself.
     """
     found = judge(run)
     causes = roots(run, found)
@@ -122,15 +125,15 @@ def concluded(
     in_order = [entry.root for entry in (*short.problems, *short.unobserved) if entry.root]
     fewer = pins.compare(run, found.results)[0] if run.pins else []
     if run.selection not in {"", selection}:
-        # Pins demand nothing of such a run.
-        fewer.append(f"The run was narrowed by more than its tier: {run.selection}.")
+        # The pins file is not enforced for a narrowed run, so missing scenarios would go unnoticed.
+        fewer.append(f"The run was narrowed by more than its profile: {run.selection}.")
     blind = [*blind]
     if found.red and not run.finished:
         blind.append("The run did not finish.")
     if failed and not found.red and not fewer:
         blind.append("pytest failed, although no verdict is red.")
     unpinned = [_UNPINNED] if needs_pins and not run.pins else []
-    # What is not pinned could hide a failure, but cannot put one in doubt.
+    # Missing pins could hide a failure, but cannot cast doubt on one that was observed.
     unknown = [*blind, *(() if found.counts[Verdict.FAIL] else unpinned)]
     reasons = (*unknown, *map(summary.sentence, in_order), *fewer, *own_reasons(found, causes), *unpinned)
     return Judgement(_outcome(found, unknown, fewer), tuple(dict.fromkeys(reasons)), run, found, tuple(blind))

@@ -1,4 +1,4 @@
-"""What one night remembers for the next: a small file beside the saved runs."""
+"""The nightly state file, which carries state from one run to the next and is stored with the saved runs."""
 
 from __future__ import annotations
 
@@ -13,18 +13,23 @@ from clusterspec.reports.findings import Seen
 from clusterspec.state.formats import Document, Format, Newer
 
 MAINTENANCE = "maintenance"
-"""Takes the place of the outcome of a night in a maintenance window, so that no alert follows from it."""
+"""The outcome recorded for a run in a maintenance window, so that it triggers no alert."""
 
 
 @dataclass(frozen=True, slots=True)
 class Memory:
-    """The nights of one cluster and profile so far. Times are seconds since 1970; 0 for never.
+    """The state of the nightly runs for one cluster and profile. Times are Unix timestamps; 0 means never.
 
-    ended: the end of the last night with each outcome. delivered: when each channel last had nothing left to send.
-    announced: the last outcome that every address was notified of. gate: the run before an upgrade.
-    told: the last outcome that each address was notified of, by its fingerprint. alarmed: the last heartbeat was
-    a failure. findings: those that each address, and the issue, were told of and that are not known to be mended.
-    to_pin: the call to renew the pins that every address was notified of.
+    Attributes:
+        ended: for each outcome, when the last run with that outcome finished.
+        delivered: for each channel, when it last had nothing left to send.
+        announced: the last outcome that was sent to every address.
+        gate: the id of the run before an upgrade.
+        told: the last outcome sent to each address, keyed by the address's fingerprint.
+        alarmed: whether the last heartbeat reported a failure.
+        findings: the unresolved findings that were sent to each address and to the issue.
+        to_pin: the last reminder to update the pins file that was sent to every address.
+
     """
 
     started: float = 0.0
@@ -39,35 +44,35 @@ class Memory:
     to_pin: str = ""
 
     def begun(self, at: float) -> Memory:
-        """The same while a night runs. Before the first one has ended, its beginning counts as the last green end."""
+        """Record the start of a run. Until the first run finishes, its start counts as the last green finish."""
         ended = {Outcome.GREEN.word: at, **self.ended}
         return replace(self, started=at, finished=self.finished or at, ended=ended)
 
     def after(self, night: Night) -> Memory:
-        """The same with one more night."""
+        """Record a finished run."""
         ended = dict.fromkeys((each.word for each in Outcome), 0.0) | dict(self.ended)
         ended[MAINTENANCE if night.maintenance else night.outcome.word] = night.finished
         return replace(self, finished=night.finished, ended=ended)
 
     def with_delivery(self, channel: str, at: float) -> Memory:
-        """The same after a channel has accepted all that was to be sent."""
+        """Record that a channel has accepted all pending messages."""
         return replace(self, delivered={**self.delivered, channel: at})
 
     def with_failure(self, channel: str) -> Memory:
-        """The same after a channel has failed: one that never worked has the time 0."""
+        """Record that a channel failed. A channel that has never worked gets the time 0."""
         return self.with_delivery(channel, self.delivered.get(channel, 0.0))
 
     def of_channels(self, channels: Collection[str]) -> Memory:
-        """The same without the channels that the inventory no longer has."""
+        """Drop the channels that are no longer in the inventory."""
         return replace(self, delivered={name: at for name, at in self.delivered.items() if name in channels})
 
     def last_told(self, fingerprint: str) -> str:
-        """The outcome that an address was last notified of; "" for a new one."""
+        """Return the outcome last sent to an address, or "" for a new address."""
         return self.told.get(fingerprint, "") if self.told else self.announced
 
 
 def _with_alarm(document: Document) -> Document:
-    """Version 1 lacks ``told`` and ``alarmed``."""
+    """Migrate from version 1, which has no ``told`` or ``alarmed``."""
     last_green = document.get("ended", {}).get(Outcome.GREEN.word, 0.0)
     return {**document, "alarmed": last_green < document.get("finished", 0.0)}
 
@@ -76,7 +81,7 @@ FORMAT = Format("memory of nights", 2, migrations={1: _with_alarm})
 
 
 def read(file: Path) -> Memory:
-    """Return what the file remembers; nothing if it is missing or broken. Raises ``Problem`` if it is too new."""
+    """Load the state, or an empty one if the file is missing or corrupt. Raises ``Problem`` if too new."""
     try:
         return FORMAT.recall(file, lambda document: codec.from_json(Memory, document)) or Memory()
     except Newer as error:

@@ -1,4 +1,4 @@
-"""Fits the text of a night to a channel. It quotes the cluster, so nothing in it may become markup."""
+"""Escapes and truncates notifications. They quote the cluster, so no part may be rendered as markup."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from collections.abc import Callable
 from clusterspec import text
 
 Size = Callable[[str], int]
-"""The length of a text as a channel counts it."""
+"""A function that measures text the way a channel does."""
 
 _ACTIVE = re.compile(r"[@#](?=[\w&])|<(?=[!@#])|:(?=//)|\](?=[(\[:])|\bwww(?=\.)", re.IGNORECASE)
 _ZERO_WIDTH_SPACE = "\u200b"
 _SHORTEST_PART = 80
-"""A line of which fewer characters fit is left out."""
+"""A line is dropped instead of truncated if fewer than this many characters fit."""
 
 
 def in_bytes(said: str) -> int:
@@ -23,18 +23,18 @@ def in_bytes(said: str) -> int:
 
 
 def inert(said: str) -> str:
-    """The text with an invisible character in each mention, hashtag and address, which chats find in plain text."""
+    """Insert a zero-width space into each mention, hashtag and URL, so that chat services do not link it."""
     return _ACTIVE.sub(lambda found: found[0] + _ZERO_WIDTH_SPACE, text.clean(said))
 
 
 def fenced(said: str) -> str:
-    """The text as a block of code in Markdown, which nothing in it can end."""
+    """Wrap text in a Markdown code fence that the text cannot close."""
     fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", said))])
     return f"{fence}text\n{said}\n{fence}"
 
 
 def fitted(said: str, limit: int, size: Size = in_bytes) -> str:
-    """The first lines of a text that fit into a limit, and a last one that counts the others."""
+    """Keep the leading lines that fit within a limit, and add a line that counts the omitted ones."""
     said = text.clean(said)
     if size(said) <= limit:
         return said
@@ -55,7 +55,7 @@ def fitted(said: str, limit: int, size: Size = in_bytes) -> str:
 
 
 def shortened(line: str, limit: int, size: Size = in_bytes) -> str:
-    """The beginning of a line that fits into a limit."""
+    """Truncate a line to fit within a limit."""
     if size(line) <= limit:
         return line
     return f"{line[: _most(len(line), lambda number: size(f'{line[:number]}…') <= limit)]}…"

@@ -1,6 +1,7 @@
-"""The figures of the nights, as a file for the textfile collector of node_exporter.
+"""Writes Prometheus metrics about the nightly runs for node_exporter's textfile collector.
 
-They are times and not states: a state stays as it was when the nights stop, and a time becomes old.
+The metrics are timestamps rather than states. If the runs stop, a state would stay green, whereas a timestamp visibly
+ages.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ from clusterspec.nightly.profiles import PROFILES, covered
 _PREFIX = "clusterspec_night"
 _PLACE = ("cluster", "tier")
 _GIVEN_UP = 26 * 3600.0
-"""Seconds after which a profile without a night no longer has any."""
+"""A profile that has not run for this many seconds is considered no longer scheduled."""
 
 
 def write(
@@ -33,9 +34,9 @@ def write(
     night: Night | None,
     due: float = 0.0,
 ) -> None:
-    """Replace the file of this cluster and profile. Raises OSError.
+    """Replace the metrics file of this cluster and profile. Raises OSError.
 
-    night: the last one, None while it runs. due: when the one that runs must have ended.
+    ``night`` is the finished run, or None while a run is in progress. ``due`` is the deadline of the run in progress.
     """
     registry = CollectorRegistry()
 
@@ -44,18 +45,18 @@ def write(
         for key, value in values:
             made.labels(cluster, tier, *([key] if label else [])).set(value)
 
-    gauge("started_timestamp_seconds", "When the last night began.", [("", memory.started)])
-    gauge("finished_timestamp_seconds", "When the last night ended.", [("", memory.finished)])
-    gauge("due_timestamp_seconds", "When the night that runs must have ended; 0 if none runs.", [("", due)])
+    gauge("started_timestamp_seconds", "When the last nightly run began.", [("", memory.started)])
+    gauge("finished_timestamp_seconds", "When the last nightly run ended.", [("", memory.finished)])
+    gauge("due_timestamp_seconds", "The deadline of the run in progress; 0 if there is none.", [("", due)])
     gauge(
         "ended_timestamp_seconds",
-        "When the last night with this outcome ended; 0 if there was none, and for green when nights began.",
+        "When the last nightly run with this outcome ended; 0 if there was none. For green, initially the first run's start.",
         memory.ended.items(),
         "outcome",
     )
     gauge(
         "delivered_timestamp_seconds",
-        "When this channel last accepted all that was to be sent; 0 if it never did.",
+        "When this channel last accepted all pending messages; 0 if it never did.",
         memory.delivered.items(),
         "channel",
     )
@@ -68,15 +69,15 @@ def write(
     )
     if night is not None:
         phases = () if night.maintenance else night.phases.items()
-        gauge("phase_seconds", "The duration of a phase of the last night.", phases, "phase")
-        gauge("scenarios", "The scenarios of the last night by verdict.", night.counts.items(), "verdict")
+        gauge("phase_seconds", "The duration of a phase of the last nightly run.", phases, "phase")
+        gauge("scenarios", "The scenarios of the last nightly run by verdict.", night.counts.items(), "verdict")
     write_to_textfile(str(_file(folder, cluster, tier)), registry)
     if night is not None:
         _remove_superseded(folder, cluster, tier)
 
 
 def _remove_superseded(folder: Path, cluster: str, profile: str) -> None:
-    """Remove the files of the profiles that this one covers or has replaced: the collector serves a file for ever."""
+    """Remove the files of covered or abandoned profiles, which the collector would serve forever."""
     for other in PROFILES.keys() - {profile}:
         file = _file(folder, cluster, other)
         with suppress(FileNotFoundError):

@@ -1,4 +1,4 @@
-"""What a night has to tell a reader who knows the findings of an earlier one."""
+"""Works out which findings are new or resolved since a recipient was last notified."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def findings_of(judged: Judged) -> tuple[Seen, ...]:
 
 
 def since(known: Sequence[Seen], night: Night) -> Compared[Seen]:
-    """Sort the findings of a night. A known one is mended only if the night has looked for it."""
+    """Compare a run's findings with known ones. A finding is resolved only if the run checked for it."""
     found = findings.compare_findings(known, night.findings)
     causes = [finding for finding in night.findings if finding.reason != _UNEXPLAINED]
     mended = tuple(
@@ -45,15 +45,15 @@ def since(known: Sequence[Seen], night: Night) -> Compared[Seen]:
 
 
 def still_open(news: Compared[Seen]) -> tuple[Seen, ...]:
-    """Return what the reader knows to be wrong afterwards."""
+    """Return the findings that the recipient still considers open after this notification."""
     return (*news.new, *news.still_there, *news.unknown)
 
 
 def told(night: Night, news: Compared[Seen]) -> Night:
-    """Return the night with its news before its reasons, so that the title has them."""
+    """Prepend the new and resolved findings to a run's reasons, so that they appear in the title."""
     if not (news.new or news.mended):
         return night
-    parts = {"New": news.new, "Mended": news.mended, "Still there": news.still_there}
+    parts = {"New": news.new, "Resolved": news.mended, "Still there": news.still_there}
     lines = (f"{word}: {_listed(found)}." for word, found in parts.items() if found)
     return replace(night, reasons=(*lines, *night.reasons))
 

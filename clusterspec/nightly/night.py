@@ -1,4 +1,4 @@
-"""A night: preflight, run, judgement, planted fault, publication."""
+"""Executes a nightly run: preflight, scenarios, evaluation, fault injection and report publication."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from clusterspec.nightly.publication import publication
 from clusterspec.reports import archive, store
 
 PLANTED = "planted"
-"""The folder of the runs with a planted fault, below that of the others: they are no part of the history."""
+"""The subfolder for fault-injection runs, which keeps them out of the history."""
 
 
 @dataclass
 class _Watch:
-    """Measures the phases of a night, and what remains until its deadline."""
+    """Times the phases of a nightly run and tracks the time left until its deadline."""
 
     deadline: float
     started: float
@@ -45,9 +45,9 @@ class _Watch:
 
 
 def run(order: Order, started: float | None = None) -> Night:
-    """Run a night, and return its outcome. Every error of this program makes the night unknown.
+    """Execute a nightly run and return its outcome. An internal error makes the outcome unknown.
 
-    started: the Unix time that was reported as its beginning; by default now.
+    ``started`` is the Unix time that was reported as the start, by default now.
     """
     watch = _Watch(order.inventory.nightly.deadline, time.time() if started is None else started)
     found, fault = Judgement(Outcome.UNKNOWN, ()), ""
@@ -78,11 +78,11 @@ def run(order: Order, started: float | None = None) -> Night:
     except Problem as problem:
         found = _worse(found, (str(problem),))
     except KeyboardInterrupt as interrupt:
-        if order.shard:  # what was evicted is started again
+        if order.shard:  # an evicted pod is restarted
             raise
-        found = _worse(found, (f"The night was interrupted: {interrupt or 'Ctrl-C'}.",))
-    except Exception as error:  # noqa: BLE001 - whatever breaks here must reach the owner
-        found = _worse(found, (f"The night broke: {type(error).__name__}: {error}",))
+        found = _worse(found, (f"The nightly run was interrupted: {interrupt or 'Ctrl-C'}.",))
+    except Exception as error:  # noqa: BLE001 - every error must be reported to the user
+        found = _worse(found, (f"The nightly run crashed: {type(error).__name__}: {error}",))
     short = found.short
     return Night(
         cluster=order.inventory.cluster.name,
@@ -107,35 +107,35 @@ def run(order: Order, started: float | None = None) -> Night:
 
 
 def _maintenance(order: Order, watch: _Watch) -> str:
-    """The maintenance window that the night has touched so far, in words; "" if there is none."""
+    """Describe the maintenance window that the run has overlapped so far, or return ""."""
     now = time.time()
     touched = [each for each in order.inventory.nightly.maintenance if each.touches(watch.started, now)]
     return str(max(touched, key=lambda window: window.end)) if touched else ""
 
 
 def _worse(found: Judgement, reasons: tuple[str, ...]) -> Judgement:
-    """The judgement with further reasons, by which a green one becomes unknown."""
+    """Add reasons to an evaluation. Any reason turns a green outcome into unknown."""
     outcome = Outcome.UNKNOWN if reasons and found.outcome is Outcome.GREEN else found.outcome
     new = [each for each in reasons if not any(each.rstrip(".") in known for known in found.reasons)]
     return Judgement(outcome, (*found.reasons, *new), found.run, found.judged)
 
 
 def _blind(order: Order, found: Judgement, within: float) -> tuple[str, tuple[str, ...]]:
-    """Plant the fault of the day; return its name, and why the suite cannot be relied on."""
+    """Inject today's fault. Return its name, and any reasons why the suite cannot be trusted."""
     target = order.provider.attach()
     faults = [each for each in discover().values() if order.is_lab or each.harmless]
     if found.judged is None or not (
-        plan := planted_fault.planned(faults, date.today(), found.judged, target)  # noqa: DTZ011 - the owner's day
+        plan := planted_fault.planned(faults, date.today(), found.judged, target)  # noqa: DTZ011 - the local date
     ):
-        return "", ("No fault could be planted that a scenario of this night observes.",)
+        return "", ("No fault could be injected that a scenario of this run would detect.",)
     shelf = Shelf.now(order.out / PLANTED)
-    # Without workers: one that attaches after the fault might find no cluster.
+    # Use no workers: a worker that attaches after the injection might not reach the cluster.
     arguments = [*order.arguments(shelf.out), f"--fault={plan.fault.slug}", *plan.tests]
     ended = session.run(arguments, order.folder, within)
     try:
         seen = planted_fault.unseen(plan, shelf.added())
     except store.UnreadableRun as problem:
-        seen = (text.sentence(f"The fault {plan.fault.slug} could not be planted: {problem}"),)
+        seen = (text.sentence(f"The fault {plan.fault.slug} could not be injected: {problem}"),)
     return plan.fault.slug, (*([ended.why_unknown] if ended.why_unknown else []), *seen)
 
 

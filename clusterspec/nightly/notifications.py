@@ -1,4 +1,4 @@
-"""Notifies the owner by apprise: ntfy, Matrix, mail, web hooks and many other services."""
+"""Sends notifications through apprise, which supports ntfy, Matrix, email, webhooks and more."""
 
 # The types of apprise are incomplete.
 # pyright: basic
@@ -21,26 +21,26 @@ from clusterspec.provisioning.secret import Secret
 
 _KINDS = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
 _LONGEST = 3_500
-"""Bytes of a message where apprise permits more. ntfy turns one above 4,096 into an attachment, or refuses it."""
+"""The maximum message size. ntfy rejects a message above 4,096 bytes or turns it into an attachment."""
 _LONGEST_TITLE = 150
 _JOINT = 20
-"""What apprise adds when it puts the title into the body."""
+"""The bytes that apprise adds when it merges the title into the body."""
 
 
 def notify(addresses: Secret, night: Night) -> None:
-    """Send the outcome of a night to every address. Raises ``NotDelivered``."""
+    """Send the outcome of a nightly run to every address. Raises ``NotDelivered``."""
     raise_for(announce(listed(addresses), night))
 
 
 def send(
     addresses: Secret, title: str, body: str, kind: apprise.NotifyType = apprise.NotifyType.INFO
 ) -> None:
-    """Send a message to every address, one a line. Raises ``NotDelivered`` after it has tried all."""
+    """Send a message to every address, one per line. Raises ``NotDelivered`` after it has tried all."""
     raise_for(_send_all(listed(addresses), title, body, kind))
 
 
 def listed(addresses: Secret) -> list[Secret]:
-    """Each address, named by its number. Lines that begin with # are comments. Raises ``NotDelivered``."""
+    """Split a secret into numbered addresses, skipping # comment lines. Raises ``NotDelivered``."""
     lines = [line.strip() for line in addresses.reveal().lstrip("\ufeff").splitlines()]
     found = [each for line in lines if not line.startswith("#") for each in line.split()]
     if not found:
@@ -49,7 +49,7 @@ def listed(addresses: Secret) -> list[Secret]:
 
 
 def announce(addresses: Iterable[Secret], night: Night) -> Mapping[Secret, str]:
-    """Send the outcome of a night to these addresses; return why, for each that did not get it."""
+    """Send a nightly run's outcome, and return an error message for each address that failed."""
     return _send_all(
         addresses, night.title, night.text, _KINDS.get(night.outcome, apprise.NotifyType.WARNING)
     )
@@ -66,8 +66,8 @@ def _send_all(
 ) -> dict[Secret, str]:
     # apprise logs addresses, which contain tokens.
     logging.getLogger("apprise").disabled = True
-    # Without threads of its own, for which this process would wait at its end. After a redirect, the GET that
-    # replaces the POST would count as a delivery.
+    # Disable apprise's threads, which would delay this process's exit. Disable redirects too: the GET that replaces
+    # the POST would count as a delivery.
     asset = apprise.AppriseAsset(async_mode=False, service_timeout=0, http_redirects=False)
     services = {each: apprise.Apprise.instantiate(each.reveal(), asset=asset) for each in addresses}
 
@@ -75,7 +75,7 @@ def _send_all(
         service = services[address]
         if service is None:
             return f"apprise does not know the kind of {address.name}"
-        with suppress(Exception):  # the others go on; its text may have the address
+        with suppress(Exception):  # the error may contain the address
             if _send(service, title, body, kind):
                 return ""
         return f"{address.name} did not accept the message"
@@ -85,7 +85,7 @@ def _send_all(
 
 
 def _send(service: apprise.NotifyBase, title: str, body: str, kind: apprise.NotifyType) -> bool:
-    if not service.retry:  # apprise repeats only to the recipients that have not got it
+    if not service.retry:  # apprise retries only the recipients that failed
         again = Retry.from_int(delivery.AGAIN)
         service.retry, service.wait = again.total or 0, 2 * again.backoff_factor
     if service.verify_certificate is True:
@@ -102,7 +102,7 @@ def _send(service: apprise.NotifyBase, title: str, body: str, kind: apprise.Noti
 
 
 def _fitted(service: apprise.NotifyBase, title: str, body: str) -> tuple[str, str]:
-    """Cut the message before it is escaped: apprise cuts afterwards, also in the middle of a tag."""
+    """Truncate the message before it is escaped. apprise truncates afterwards, even inside a tag."""
     shown = service.resolve_format(apprise.NotifyFormat.TEXT)
 
     def size(said: str) -> int:

@@ -1,4 +1,4 @@
-"""What a night is to run, and whether it may."""
+"""The configuration of a nightly run, and the checks that decide whether it may start."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ from clusterspec.state import locks
 
 
 class Refused(Exception):
-    """The night must not run; the text says why."""
+    """The nightly run must not start. The message says why."""
 
 
 @dataclass(frozen=True, slots=True)
 class Shard:
-    """One of the processes that share a night: ``number`` 1 to ``of`` run the scenarios, 0 joins them.
+    """One process of a sharded run. Numbers 1 to ``of`` run scenarios, and number 0 merges the results.
 
-    night: the same text in all processes of one night, and in no other.
+    ``night`` is a name that is shared by all processes of one nightly run and is unique to it.
     """
 
     number: int
@@ -42,18 +42,25 @@ class Shard:
 
     @property
     def others(self) -> tuple[Shard, ...]:
-        """Those that run scenarios."""
+        """The shards that run scenarios."""
         return tuple(replace(self, number=each) for each in range(1, self.of + 1))
 
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """One night: its inventory and the file of it, the profile, the folder of saved runs, and the project.
+    """The configuration of one nightly run.
 
-    confirmed: the name of the cluster that may be disrupted. shard: this process, if several share the night.
-    suite: the user's own scenarios, if they are not beside the inventory.
-    own_pins: the file of the pins that nights make, if the inventory has none.
-    implicit_context: the user did not choose the context, so only read-only scenarios run.
+    Attributes:
+        file: the inventory file.
+        tier: the profile of scenarios.
+        out: the folder of saved runs.
+        root: the project's root folder.
+        confirmed: the name of the cluster that may be disrupted.
+        shard: this process's shard, if the run is sharded.
+        suite: the user's own scenarios, if they are not next to the inventory.
+        own_pins: the automatically created pins file, if the inventory has none.
+        implicit_context: the user did not choose the context, so only read-only scenarios run.
+
     """
 
     inventory: Inventory
@@ -75,25 +82,25 @@ class Order:
 
     @property
     def is_lab(self) -> bool:
-        """Whether the cluster is built for the night."""
+        """Whether the cluster is a lab that is built for this run."""
         return self.inventory.cluster.provider == "lab"
 
     @property
     def plants(self) -> bool:
-        """Whether a fault may be planted."""
+        """Whether a fault may be injected."""
         return self.is_lab or self.inventory.nightly.plant_faults
 
     @property
     def memory(self) -> Path:
-        """The file by which nights of this inventory and profile remember each other."""
+        """The nightly state file for this inventory and profile."""
         return self.out / "nights" / f"{self.file.stem}-{self.tier}.json"
 
     def key(self, name: str) -> Secret:
-        """The secret of one name in ``[credentials]``. Raises ``Problem``."""
+        """Read the named secret from ``[credentials]``. Raises ``Problem``."""
         return secret(self.inventory, name, _not_in_the_cluster)
 
     def arguments(self, out: Path) -> list[str]:
-        """The options of every run of this night."""
+        """Return the options shared by all pytest sessions of this nightly run."""
         return [
             f"--inventory={self.file}",
             f"--run-dir={out}",
@@ -102,30 +109,30 @@ class Order:
             *([f"--suite={self.suite}"] if self.suite else []),
             *([f"--pin-file={self.own_pins}"] if self.own_pins else []),
             *([f"{OPTION}={self.confirmed}"] if self.confirmed else []),
-            # A fault is planted in the lab that the scenarios have found green.
+            # Keep the lab, so that the fault is injected into the same lab that just passed.
             *(["--keep"] if self.is_lab else []),
         ]
 
     def drills_in_turn(self, night: str) -> tuple[str, ...]:
-        """The options by which a run takes only this night's drills. night: the same in all its runs."""
+        """Return the options that select the restore tests due in the nightly run named ``night``."""
         return f"--drill-turn={night}", f"--drill-memory={self.out}"
 
     def alone(self) -> contextlib.AbstractContextManager[None]:
-        """Hold the lock of this inventory. Raises ``Refused`` if another night holds it."""
+        """Hold the lock of this inventory. Raises ``Refused`` if another run holds it."""
         file = self.out / "nights" / f"{self.file.stem}.lock"
         return locks.exclusive(
             file, busy=Refused(f"Another run of {self.file} is in progress: it holds {file}.")
         )
 
     def preflight(self) -> tuple[str, ...]:
-        """Try what the run needs; return a sentence for each thing that is missing. Raises as ``admit``."""
+        """Test the run's prerequisites, and return a message for each missing one. Raises like ``admit``."""
         return self.admit() or (() if self.is_lab else tuple(self._missing()))
 
     def admit(self) -> tuple[str, ...]:
-        """Check whether the run may begin; return why the cluster does not answer, if it does not.
+        """Check whether the run may start. Return the error if the cluster is unreachable.
 
         Raises:
-            Refused: this is another cluster, or consent is missing.
+            Refused: the cluster is the wrong one, or confirmation is missing.
             Problem: the lab cannot be built here.
 
         """
@@ -156,9 +163,9 @@ class Order:
 
 
 def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inventory:
-    """The inventory with this context, or with the current one: a night has many processes, and outlasts a switch.
+    """Fix the inventory's context to the given or current one, so that switching it cannot affect a run.
 
-    Raises ``Problem`` if the inventory names no kubeconfig, and the user has none.
+    Raises ``Problem`` if neither the inventory nor the user has a kubeconfig.
     """
     cluster = inventory.cluster
     if context or cluster.context or cluster.provider == "lab":
@@ -166,7 +173,7 @@ def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inve
     if cluster.kubeconfig is None:
         context = access(inventory).context
     elif not cluster.identity:
-        with contextlib.suppress(Problem):  # the night reports it
+        with contextlib.suppress(Problem):  # the run reports it
             context = access(inventory).context
     return directed(inventory, context=context)
 

@@ -1,4 +1,4 @@
-"""The outcome of a night, and what its reader gets."""
+"""The outcome of a nightly run, and the text of its notification."""
 
 from __future__ import annotations
 
@@ -12,31 +12,38 @@ from clusterspec.reports.model import Verdict
 
 
 class Outcome(IntEnum):
-    """The outcome of a night. Its value is the exit status."""
+    """The outcome of a nightly run. Its value is the exit status."""
 
     GREEN = 0
-    """Every scenario that is pinned was observed, and holds."""
+    """Every scenario in the pins file ran and passed."""
     RED = 1
-    """A scenario fails, or fewer were run than are pinned."""
+    """A scenario failed, or a scenario in the pins file did not run."""
     UNKNOWN = 2
     """The cluster could not be observed completely, or the observations cannot be relied on."""
     REFUSED = 3
-    """Nothing was run: this is another cluster than planned, consent is missing, or another run is in progress."""
+    """Nothing ran: the cluster is the wrong one, confirmation is missing, or another run is in progress."""
 
     @property
     def word(self) -> str:
-        """The name in texts and figures."""
+        """The lower-case name used in messages and metrics."""
         return self.name.lower()
 
 
 @dataclass(frozen=True, slots=True)
 class Night:
-    """A night that has ended. Times are seconds since 1970, durations seconds.
+    """A finished nightly run. Times are Unix timestamps, and durations are seconds.
 
-    reasons: sentences about what is wrong, the most important first. counts: scenarios by verdict. fault: the planted
-    fault, "" without one. maintenance: the window in which it ran, in words; "" outside of one. remarks:
-    warnings, and what was not judged. findings: of its run, whose ``verdicts`` are by scenario. scope, to_pin: as in
-    the digest of its run.
+    Attributes:
+        reasons: sentences that say what is wrong, most important first.
+        counts: the number of scenarios by verdict.
+        fault: the injected fault, or "".
+        maintenance: a description of the maintenance window that the run overlapped, or "".
+        remarks: warnings, and notes on what was not checked.
+        findings: the run's findings.
+        verdicts: the verdict of each scenario, by id.
+        scope: what the verdict covers, from the run's digest.
+        to_pin: the reminder to update the pins file, from the run's digest.
+
     """
 
     cluster: str
@@ -65,7 +72,7 @@ class Night:
 
     @property
     def text(self) -> str:
-        """The title, all reasons, the remarks, and last the figures, one a line."""
+        """The notification body: the title, reasons, remarks and statistics, one per line."""
         counts = ", ".join(f"{number} {verdict}" for verdict, number in self.counts.items() if number)
         lines = [
             self.title,
@@ -74,7 +81,7 @@ class Night:
             *self.remarks,
             f"run: {self.run_id or 'none'}; tier: {self.tier}; {text.duration(self.finished - self.started)}",
             f"scenarios: {counts or 'none'}",
-            *([f"planted fault: {self.fault}"] if self.fault else []),
+            *([f"injected fault: {self.fault}"] if self.fault else []),
             *([f"not announced: {self.maintenance}"] if self.maintenance else []),
         ]
         return "\n".join(lines)

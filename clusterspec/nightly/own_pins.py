@@ -1,7 +1,7 @@
-"""The pins that nights make for an inventory that has none.
+"""Creates a pins file (the expected results) automatically for an inventory that has none.
 
-They lie with the saved runs, since a service or a pod can write nowhere else. Only a green night makes them: on a
-broken cluster, what is missing would be pinned as expected.
+The file is stored with the saved runs, the only place where a service or pod can write. Only a green run creates it:
+on a broken cluster, missing scenarios would be recorded as expected.
 """
 
 from __future__ import annotations
@@ -16,7 +16,10 @@ from clusterspec.reports import pins
 
 
 def used(order: Order, *, making: bool = True) -> Order:
-    """Return the order with them, unless the inventory has pins. making: also if they do not exist yet."""
+    """Configure the automatic pins file, unless the inventory has its own.
+
+    If ``making`` is false, the automatic file is used only if it already exists.
+    """
     file = order.memory.with_suffix(".pins")
     if order.file.with_suffix(".pins").exists() or not (making or file.exists()):
         return order
@@ -24,7 +27,7 @@ def used(order: Order, *, making: bool = True) -> Order:
 
 
 def make(order: Order, found: Judgement, within: float) -> tuple[str, ...]:
-    """Write them if they are due; return why that has failed."""
+    """Write the pins file after the first green run. Return an error message if that fails."""
     if order.own_pins is None or found.run is None or found.run.pins or found.outcome is not Outcome.GREEN:
         return ()
     ended = session.run([*order.arguments(order.out), "-qq", "--pin-from-run"], order.folder, within)
@@ -34,16 +37,16 @@ def make(order: Order, found: Judgement, within: float) -> tuple[str, ...]:
 
 
 def remarks(order: Order, found: Judgement) -> tuple[str, ...]:
-    """Return what the reader of a night must know of them."""
+    """Return notes about the automatic pins file for the notification."""
     file, run = order.own_pins, found.run
     if file is None or run is None or found.judged is None:
         return ()
     if not run.pins:
         if file.is_file():
-            return ("Pinned: from now on, a scenario that goes missing makes the night red.",)
-        return ("Not pinned yet: the first green night does that.",)
+            return ("Pinned: from now on, a scenario that goes missing makes the nightly run red.",)
+        return ("Not pinned yet: the first green run records the expected results.",)
     if pins.to_renew(run) or pins.compare(run, found.judged.results)[0]:
         return (
-            f"If the scenarios differ from their pins on purpose, remove {file}: a green night pins anew.",
+            f"If the scenarios differ from their pins on purpose, remove {file}: the next green run recreates it.",
         )
     return ()

@@ -1,6 +1,6 @@
-"""Plants one fault a night, which must turn its scenarios red.
+"""Chooses one fault to inject per nightly run, and checks that its scenarios detect it.
 
-If they stay green, the suite observes nothing, and a green night means nothing.
+If they still pass, the suite is not observing the cluster, and a green result cannot be trusted.
 """
 
 from __future__ import annotations
@@ -18,15 +18,15 @@ from clusterspec.reports.judge import Judged, Result
 from clusterspec.reports.model import Run, Scenario, Verdict
 
 OBSERVERS = 8
-"""The maximum number of scenarios that must notice the fault: each waits for its whole timeouts."""
+"""The maximum number of scenarios that must detect the fault. Each one waits for its full timeout."""
 WITNESSES = 3
-"""The number of scenarios that run beside those of the fault, and must stay green."""
+"""The number of unrelated control scenarios, which must still pass."""
 _NOTICED = frozenset({Verdict.FAIL, Verdict.UNKNOWN})
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """A fault, the scenarios that it must turn red, and others that it must not."""
+    """A fault, the scenarios that must fail (``turned``), and controls that must pass (``witnesses``)."""
 
     fault: Fault
     turned: tuple[Scenario, ...]
@@ -39,9 +39,9 @@ class Plan:
 
 
 def planned(faults: Iterable[Fault], day: date, green: Judged, target: Target) -> Plan | None:
-    """Return the plan for a day: the next fault by rotation that can be planted, and that a green scenario observes.
+    """Choose the next fault in the daily rotation that can be injected and that a passing scenario covers.
 
-    Only conformance scenarios count, since the others break something themselves.
+    Only conformance scenarios count, since the others disrupt the cluster themselves.
     """
     known = sorted(faults, key=lambda fault: fault.slug)
     first = day.toordinal() % len(known) if known else 0
@@ -57,7 +57,7 @@ def planned(faults: Iterable[Fault], day: date, green: Judged, target: Target) -
 
 
 def _possible(fault: Fault, target: Target) -> bool:
-    """Whether the fault can be planted now; changes nothing."""
+    """Whether the fault can be injected now; changes nothing."""
     try:
         if fault.kind.available(target) is not None:
             return False
@@ -72,17 +72,17 @@ def _observes(result: Result) -> bool:
 
 
 def unseen(plan: Plan, run: Run) -> Sequence[str]:
-    """Return sentences about scenarios that do not have the verdict that the planted fault demands."""
+    """Return error messages for scenarios that missed the fault and for controls that did not pass."""
     verdicts = {each.id: each.verdict for each in run.scenarios}
     blind = [each.id for each in plan.turned if verdicts.get(each.id) not in _NOTICED]
     hit = [each.id for each in plan.witnesses if verdicts.get(each.id) is not Verdict.PASS]
     said = (
-        [f"The fault {plan.fault.slug} was planted, and not noticed by {text.listed(blind)}."]
+        [f"The fault {plan.fault.slug} was injected, but not detected by {text.listed(blind)}."]
         if blind
         else []
     )
     said += (
-        [f"The fault {plan.fault.slug} must not concern {text.listed(hit)}, which did not pass."]
+        [f"The fault {plan.fault.slug} should not affect {text.listed(hit)}, which did not pass."]
         if hit
         else []
     )

@@ -1,4 +1,4 @@
-"""The sets of scenarios that a night can run."""
+"""The scenario profiles that a nightly run can use."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ PROFILES: Mapping[str, tuple[str, ...]] = {
 }
 """The options that select the scenarios of each profile."""
 FREQUENT = ("readonly", "smoke", "next-node")
-"""Those that may run many times a day. The others order certificates, which an authority rations."""
+"""The profiles that may run many times a day. The others order certificates, which CAs rate-limit."""
 _WITHIN = {"conformance": ("smoke", "readonly"), "all": ("smoke", "readonly", "conformance")}
-"""The profiles whose scenarios a larger one has."""
+"""The smaller profiles that each profile includes."""
 
 
 def covered(profile: str) -> tuple[str, ...]:
-    """The profile, and those whose scenarios it has."""
+    """Return a profile together with the profiles that it includes."""
     return (*_WITHIN.get(profile, ()), profile)

@@ -1,4 +1,4 @@
-"""Checks that the documents of a run are complete, and copies them to where they are read."""
+"""Checks that a run's reports are complete, and copies them to their published locations."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ _ENDS = {".html": b"</html>", ".json": b"}", ".svg": b"</svg>", ".xml": b"</test
 
 
 def publication(out: Path, run_id: str, pages: Path | None) -> Iterator[str]:
-    """Yield a sentence for each document of the newest run that is missing, truncated, or of another run.
+    """Publish a run's reports. Yield an error for each that is missing, truncated or from another run.
 
-    pages: a folder that receives a copy of each.
+    ``pages`` is an additional folder that receives a copy of each report.
     """
     folder = store.run_folder(out, run_id)
     for name in publish.DOCUMENTS:
@@ -28,7 +28,7 @@ def publication(out: Path, run_id: str, pages: Path | None) -> Iterator[str]:
         if not content.rstrip().endswith(_ENDS[Path(name).suffix]):
             yield f"The report {name} is truncated: it has {len(content)} bytes."
         elif name == store.RESULTS_FILE and (found := _run_of(content)) != run_id:
-            yield f"The report {name} is of the run {found}."
+            yield f"The report {name} belongs to the run {found}."
         else:
             yield from _shown(name, content, [out, *([pages] if pages else [])])
 

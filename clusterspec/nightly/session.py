@@ -1,4 +1,4 @@
-"""Runs pytest in a process of its own, until a deadline."""
+"""Runs pytest in a subprocess with a deadline."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ _REASONS = {
     5: "no scenario was collected",
 }
 _NARROWING = ("PYTEST_ADDOPTS", "PYTEST_PLUGINS")
-"""Variables by which a run could silently leave out scenarios."""
+"""Environment variables that could make a run skip scenarios silently."""
 
 
 @dataclass(frozen=True, slots=True)
 class Ended:
-    """How a run has ended. code: its exit status, negative for a signal. late: the deadline ended it."""
+    """How pytest exited. ``code`` is negative for a signal. ``late`` means that the deadline stopped it."""
 
     code: int
     late: bool = False
@@ -46,7 +46,7 @@ class Ended:
 
 
 def run(arguments: Sequence[str], root: Path, within: float) -> Ended:
-    """Run pytest for so many seconds at most. Its output goes to that of this process.
+    """Run pytest for at most ``within`` seconds, with this process's stdout and stderr.
 
     root: a checkout, the installed package, or the user's suite.
     """
@@ -68,7 +68,7 @@ def run(arguments: Sequence[str], root: Path, within: float) -> Ended:
 
 @contextlib.contextmanager
 def _own_group(process: subprocess.Popen[bytes]) -> Generator[subprocess.Popen[bytes]]:
-    """End the process with all that it has started. An interrupted one restores first what it broke."""
+    """Kill the process group on exit. An interrupted run first gets time to undo its disruptions."""
     try:
         yield process
     except BaseException:

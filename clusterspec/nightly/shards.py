@@ -1,10 +1,10 @@
-"""Runs one part of a night, or joins the parts that other processes have run into one night.
+"""Runs one shard of a nightly run, or merges the results of all shards.
 
 ::
 
-    OUT/shards/NIGHT/durations.json   of the run before; by these, every process divides the scenarios in the same way
-    OUT/shards/NIGHT/2/runs/          the runs of the second shard: more than one if it was broken off from outside
-    OUT/shards/NIGHT/2/left.json      written when the second shard has ended
+    OUT/shards/NIGHT/durations.json   the previous run's durations, so that all shards split the scenarios alike
+    OUT/shards/NIGHT/2/runs/          shard 2's runs; more than one if it was interrupted and restarted
+    OUT/shards/NIGHT/2/left.json      shard 2's result, written when it finishes
 """
 
 from __future__ import annotations
@@ -29,16 +29,16 @@ from clusterspec.state import atomic
 from clusterspec.state.formats import Format, Newer, Unreadable
 
 _ALONE = "bootstrap or disruptive"
-"""Scenarios that are never divided: the process that joins the shards runs them when all others have ended."""
+"""Scenarios that are never sharded. Shard 0 runs them after all other shards have finished."""
 _LOOK = 2.0
-"""Seconds between two looks at what the shards have left."""
+"""The interval between polls for shard results, in seconds."""
 _LEFT = "left.json"
 FORMAT = Format("result of a shard")
 
 
 @dataclass(frozen=True, slots=True)
 class Left:
-    """What a shard leaves: the id of its run, "" without a record, and why that cannot be relied on."""
+    """A shard's result: its run id ("" if nothing was saved), and any reasons why the run is unreliable."""
 
     run: str = ""
     blind: tuple[str, ...] = ()
@@ -48,12 +48,12 @@ class Left:
 def run(order: Order, shard: Shard) -> Judgement:
     """Run one shard of the scenarios once.
 
-    If it is broken off from outside, it leaves nothing, and may be run again. Raises ``Refused``.
+    An interrupted shard writes no result, and may be run again. Raises ``Refused``.
     """
     folder = _folder(order, shard)
     try:
         order.admit()
-        # They do not narrow the run by themselves.
+        # These options do not narrow the selection by themselves.
         how = (f"--durations-path={_durations(order, shard)}", "--splitting-algorithm=least_duration")
         within, turn = order.inventory.nightly.deadline, order.drills_in_turn(shard.night)
         found = specification(replace(order, out=folder), within, _divided(order, shard), (*how, *turn))
@@ -62,16 +62,16 @@ def run(order: Order, shard: Shard) -> Judgement:
         raise
     except Problem as problem:
         found = without_record([text.sentence(str(problem))])
-    except Exception as error:  # noqa: BLE001 - whatever breaks here must reach the owner
-        found = without_record([text.sentence(f"It broke: {type(error).__name__}: {error}")])
+    except Exception as error:  # noqa: BLE001 - every error must be reported to the user
+        found = without_record([text.sentence(f"The shard crashed: {type(error).__name__}: {error}")])
     _leave(folder, found)
     return found
 
 
 def joined(order: Order, end: Shard, within: float) -> Judgement:
-    """Wait for all shards, run what must not be divided, and judge everything as one run.
+    """Wait for all shards, run the unsharded scenarios, and evaluate everything as one run.
 
-    within: the seconds for all of that. A shard that is missing then is named, and makes the night unknown.
+    ``within`` is the total time limit in seconds. A shard that misses it is reported and makes the outcome unknown.
     """
     begun = time.monotonic()
     missing = _missing(order, end, within)
@@ -88,7 +88,7 @@ def joined(order: Order, end: Shard, within: float) -> Judgement:
 
 
 def _missing(order: Order, end: Shard, within: float) -> list[Shard]:
-    """Wait until every shard has left its result; return those that have not."""
+    """Wait for every shard's result, and return the shards that did not finish in time."""
 
     def running() -> list[Shard]:
         return [each for each in end.others if not (_folder(order, each) / _LEFT).exists()]
@@ -107,7 +107,7 @@ def _missing(order: Order, end: Shard, within: float) -> list[Shard]:
 def _merged(order: Order, end: Shard, left: Mapping[Shard, Left], blind: list[str]) -> Judgement:
     parts, broken_off = dict[Path, str](), list[Path]()
     for shard in (*end.others, end):
-        # Of a shard that is missing, what its last run has recorded.
+        # For a shard that did not finish, use whatever its last run recorded.
         runs = store.folders(_folder(order, shard))
         last = left[shard].run if shard in left else next((each.name for each in runs), "")
         selection = " ".join(_divided(order, shard) if shard.number else ("-m", _ALONE))
@@ -160,11 +160,11 @@ def _read(folder: Path) -> Left:
     except Newer:
         return Left(blind=("It has a newer version of clusterspec.",))
     except Unreadable as problem:
-        return Left(blind=(text.sentence(f"What it has left cannot be read: {problem.why}"),))
+        return Left(blind=(text.sentence(f"Its result cannot be read: {problem.why}"),))
 
 
 def _forget_others(order: Order, end: Shard) -> None:
-    """Remove what the shards of earlier nights have left."""
+    """Remove the shard folders of earlier nightly runs."""
     night = _folder(order, end).parent
     for each in night.parent.iterdir():
         if each != night:

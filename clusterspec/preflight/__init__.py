@@ -1,1 +1,1 @@
-"""Checks, before a run on an existing cluster, that it has what it will need. It changes nothing."""
+"""Read-only checks that an existing cluster meets the prerequisites of a run."""

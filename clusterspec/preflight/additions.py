@@ -1,4 +1,4 @@
-"""The one addition to an inventory that would let the most scenarios run. It reads the features, without pytest."""
+"""Finds the inventory addition that would enable the most scenarios, by parsing the features directly."""
 
 from __future__ import annotations
 
@@ -18,9 +18,10 @@ _OF_A_PROGRAM = "(out_of_reach.programs)"
 
 
 def best(inventory: Inventory) -> tuple[str, int] | None:
-    """Return the reason that alone keeps the most conformance scenarios unsupported, and their number.
+    """Return the missing item that alone blocks the most conformance scenarios, and their number.
 
-    Only a key or a program can be added. The number is a maximum: a new table may lack a key that some of them need.
+    Only inventory keys and programs are considered. The number is an upper bound, because a new table may lack a key
+    that some scenarios need.
     """
     unmet = cache(partial(needs.unmet, inventory))
     alone = Counter(reasons[0] for wanted in _needs(inventory) if len(reasons := unmet(wanted)) == 1)
@@ -40,7 +41,7 @@ def _needs(inventory: Inventory) -> Iterator[tuple[str, ...]]:
 
 
 def _rows(scenario: ScenarioTemplate, inventory: Inventory) -> Iterator[tuple[set[str], dict[str, str]]]:
-    """Yield the tags and the values of each row; of a plain scenario, one without values."""
+    """Yield the tags and values of each example row. A plain scenario has one row without values."""
     tags = scenario.tags | scenario.feature.tags | (scenario.rule.tags if scenario.rule else set[str]())
     if not scenario.examples:
         yield tags, {}

@@ -1,6 +1,6 @@
-"""Tries what a run will need: the API, vantage points, programs, credentials, permissions and the probe pods.
+"""Tests a run's prerequisites: the API, vantage points, programs, credentials, RBAC and probe pods.
 
-Everything is tried at once, so that a place that does not answer delays no other.
+The checks run in parallel, so that an unresponsive host does not delay the others.
 """
 
 from __future__ import annotations
@@ -34,11 +34,16 @@ _STAGING = "acme-staging-v02.api.letsencrypt.org"
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Check:
-    """One thing that a run needs. attempt: raises Problem, CannotObserve or OSError if it does not work.
+    """One prerequisite of a run.
 
-    uses: the fixtures and needs that stand for it; rights: those that it is about, as recorded.
-    without: the inventory as if it had not named it. after: the name of another check without which this one says
-    nothing.
+    Attributes:
+        attempt: tests the prerequisite, and raises Problem, CannotObserve or OSError on failure.
+        change: what to do if the check fails.
+        uses: the fixtures and ``@needs`` tags through which scenarios depend on the prerequisite.
+        rights: the API permissions that the check covers, in their recorded form.
+        without: a copy of the inventory without the prerequisite.
+        after: the name of another check that must pass for this result to be meaningful.
+
     """
 
     name: str
@@ -50,14 +55,14 @@ class Check:
     after: str = ""
 
     def lost(self, specification: Specification) -> frozenset[str]:
-        """Return the scenarios that cannot be judged without it."""
+        """Return the scenarios that cannot be evaluated if this check fails."""
         if self.rights:
             return specification.needing(self.rights)
         return specification.lost(self.without) if self.without else specification.using(self.uses)
 
 
 class Denied(Exception):
-    """The kubeconfig's user lacks these rights."""
+    """The kubeconfig's user lacks these permissions."""
 
     def __init__(self, rights: frozenset[str]) -> None:
         names = {each.partition(" in ")[0] for each in rights}
@@ -67,7 +72,7 @@ class Denied(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """The result of a check. wrong: why it does not work; "" if it does. change: what to do."""
+    """A check's result. ``wrong`` is the error, or "" on success, and ``change`` says how to fix it."""
 
     check: Check
     wrong: str = ""
@@ -75,7 +80,7 @@ class Result:
 
 
 def run(inventory: Inventory) -> tuple[Result, ...]:
-    """Try everything. What depends on something missing is left out."""
+    """Run all checks. Omit the results of checks that depend on a failed one."""
     results = at_once(_result, tuple(_checks(inventory)))
     broken = {check.name for check, result in results.items() if result.wrong}
     return tuple(result for check, result in results.items() if check.after not in broken)
@@ -101,7 +106,7 @@ def _checks(inventory: Inventory) -> Iterator[Check]:
     yield from _places(inventory, places)
     if inventory.acme and inventory.acme.chosen.host == _STAGING and not inventory.acme.chosen.roots:
         yield Check(
-            "the roots of the staging environment",
+            "the root CAs of the staging environment",
             _trusts_staging,
             f"save them from letsencrypt.org/docs/staging-environment, as acme.{inventory.acme.environment}.roots",
             uses=frozenset({"acme"}),
@@ -112,11 +117,11 @@ def _checks(inventory: Inventory) -> Iterator[Check]:
     try:
         api = Api(credentials.access(inventory).path, places["workstation"], timeout=_SECONDS / 2)
     except (Problem, CannotObserve):
-        return  # the first check has found it
+        return  # the first check already reports this
     yield from _credentials(inventory, api)
     for (manifest, role), wanted in _roles().items():
         yield Check(
-            f"the rights of {role} for -m {manifest}",
+            f"the permissions of {role} for -m {manifest}",
             partial(_permitted, api, wanted),
             f"bind this role to the kubeconfig's user: `clusterspec report rights --profile={manifest}` prints it",
             rights=wanted,
@@ -157,7 +162,7 @@ def _places(inventory: Inventory, places: dict[str, Vantage]) -> Iterator[Check]
 
 
 def _reach(place: Vantage, *, forwards: bool) -> None:
-    """Run a program there; by ssh also open a connection, which its server must forward."""
+    """Run a program at a vantage point. For SSH, also test that the server forwards connections."""
     place.run(["true"], timeout=_SECONDS)
     if forwards:
         place.dial("127.0.0.1", 22, timeout=_SECONDS / 2).close()
@@ -191,9 +196,10 @@ def _credentials(inventory: Inventory, api: Api) -> Iterator[Check]:
 
 
 def _roles() -> Mapping[tuple[str, str], frozenset[str]]:
-    """Return the rights that scenarios needed in a recorded run, by the smallest manifest with them and its role.
+    """Group the recorded permissions by the smallest profile that needs them and by role.
 
-    Secrets in the inventory are tried as credentials; every user may request paths that are no resource.
+    Secrets are omitted because they are tested as credentials, and non-resource URLs because every user may request
+    them.
     """
     recorded, found = rights.committed(), dict[tuple[str, str], frozenset[str]]()
     known = frozenset[str]()

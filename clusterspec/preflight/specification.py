@@ -1,6 +1,6 @@
-"""What the scenarios need, and which of them become unsupported without something.
+"""Collects the scenarios' prerequisites, and finds the scenarios that a missing one would block.
 
-The rules are those of a run: `inventory/needs.py` decides, also about an inventory without one of its parts.
+As in a real run, `inventory/needs.py` decides whether an inventory supports a scenario.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from clusterspec.reports.requested import optional
 
 @dataclass(frozen=True, slots=True)
 class Needs:
-    """What a scenario needs, as `fixtures/needs.py` writes it."""
+    """A scenario's prerequisites, as exported by `fixtures/needs.py`."""
 
     chapter: str
     needs: tuple[str, ...]
@@ -53,7 +53,7 @@ class Specification:
         return {name: reason for name, reason in reasons.items() if reason}
 
     def lost(self, inventory: Inventory) -> frozenset[str]:
-        """Return the scenarios that only this smaller inventory does not support."""
+        """Return the scenarios that would become unsupported with this reduced inventory."""
         return frozenset(self._unsupported(inventory).keys() - self.unsupported.keys())
 
     def using(self, names: Collection[str]) -> frozenset[str]:
@@ -66,7 +66,7 @@ class Specification:
         )
 
     def needing(self, rights: Collection[str]) -> frozenset[str]:
-        """Return the supported scenarios that cannot be judged without one of these rights, by the recorded run."""
+        """Return the supported scenarios that required any of these permissions in the recorded run."""
         recorded = {name: needed for profile in committed().values() for name, needed in profile.items()}
         return frozenset(
             name
@@ -76,7 +76,7 @@ class Specification:
         )
 
     def chapters(self, names: Iterable[str]) -> str:
-        """Return the chapters of scenarios, with how many of each: "dns (3 of 48), identity (all 112)"."""
+        """Count scenarios by category, as in "dns (3 of 48), identity (all 112)"."""
         every = Counter(one.chapter for one in self.scenarios.values())
         found = Counter(self.scenarios[name].chapter for name in names)
         return ", ".join(
@@ -88,7 +88,7 @@ class Specification:
 
 
 class Collecting:
-    """Collects the scenarios in another process, which starts at once. selection: options of pytest."""
+    """Collects the scenarios in a subprocess that starts immediately. ``selection`` holds pytest options."""
 
     def __init__(self, inventory: Inventory, file: Path, *selection: str) -> None:
         self._inventory = inventory
@@ -103,7 +103,7 @@ class Collecting:
         )
 
     def result(self) -> Specification:
-        """Wait for the end, and return the specification. Raises Problem if it cannot be collected."""
+        """Wait for the subprocess and return the specification. Raises Problem if collection failed."""
         with self._folder:
             said, _ = self._process.communicate()
             if self._process.returncode or not self._file.exists():

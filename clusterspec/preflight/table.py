@@ -1,4 +1,4 @@
-"""The result as a table: what works, what is missing, what that costs, and what to do."""
+"""Formats the preflight results: what is missing, which scenarios need it, and how to fix it."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ _CHANGES = {
     "the inventory has no": "add it to the inventory, if the cluster has it",
     "this target does not allow": "see [capabilities] in inventories/README.md",
 }
-"""What to do about a reason, by its beginning."""
+"""Advice for an unsupported scenario, keyed by the prefix of the reason."""
 _IN_A_PIPE = 100
-"""Columns: the cells are sentences, so they are always wrapped."""
+"""The table width when output is not a terminal. Cells hold sentences, so they are always wrapped."""
 
 
 def needed(results: Iterable[Result], specification: Specification) -> tuple[Result, ...]:
-    """Return the results for what a supported scenario uses, and for what the inventory names."""
+    """Keep the results for prerequisites that a supported scenario uses or that the inventory names."""
     return tuple(one for one in results if one.check.without or one.check.lost(specification))
 
 
@@ -35,7 +35,7 @@ def rows(results: Iterable[Result], specification: Specification) -> Iterator[Ro
 
 
 def missing(results: Iterable[Result], specification: Specification) -> Iterator[Row]:
-    """Yield a row for each thing that a run needs, and that does not work."""
+    """Yield a row for each failed prerequisite."""
     for result in results:
         if result.wrong:
             cost = specification.chapters(result.check.lost(specification)) or "none"
@@ -66,7 +66,7 @@ def _by_reason(unsupported: Mapping[str, str]) -> Mapping[str, list[str]]:
 
 
 def lines(table: Iterable[Row], works: Iterable[str], style: console.Style) -> list[str]:
-    """Return the table as text. works: the names of what works, which come first."""
+    """Format the table, preceded by the names of the checks that passed (``works``)."""
     style = replace(style, width=style.width or _IN_A_PIPE)
     rows = columns.lines(_COLUMNS, [*map(columns.Row, table)], style)
     return console.joined((style.paragraph(f"works: {', '.join(works)}", "", ""), rows))

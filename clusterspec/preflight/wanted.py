@@ -1,6 +1,7 @@
-"""The programs that scenarios need, each with what uses it.
+"""The external programs that scenarios require.
 
-A use is a fixture by name, or a need such as `program=tcpdump`, as `fixtures/needs.py` writes them.
+Each program's ``uses`` lists the fixture names or needs (such as `program=tcpdump`) that depend on it, as exported by
+`fixtures/needs.py`.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from clusterspec.inventory import Inventory, VantageName
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """A program at a vantage point. when: whether this inventory needs it."""
+    """A program required at a vantage point. ``when`` says whether an inventory needs it."""
 
     name: str
     place: VantageName

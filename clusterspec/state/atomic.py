@@ -1,4 +1,4 @@
-"""Replaces a file so that a reader, or a kill, finds the old content or the new one, never a part."""
+"""Atomic file writes: a reader sees the old or the new content, even if the writer is killed."""
 
 from __future__ import annotations
 
@@ -7,9 +7,10 @@ from pathlib import Path
 
 
 def write(file: Path, content: bytes, *, private: bool = False) -> None:
-    """Write a file, and make its folder. Secrets are not looked for: `reports.store.write` does that. Raises OSError.
+    """Write a file atomically, creating its folder. Raises OSError.
 
-    private: only its owner can read it, from its first byte on.
+    A ``private`` file is readable only by its owner from the moment it is created. This function does not check for
+    secrets; `reports.store.write` does.
     """
     file.parent.mkdir(parents=True, exist_ok=True)
     temporary = file.with_name(f".{file.name}.{os.getpid()}.tmp")

@@ -1,4 +1,4 @@
-"""The format of a stored file. Each file has its version under the key ``schema``; one without it has version 1."""
+"""Versioned file formats. The version is stored under the key ``schema``, and defaults to 1."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class Unreadable(ValueError):
 
 
 class Newer(Unreadable):
-    """A later release has written the file, so it must stay as it is."""
+    """The file was written by a newer release and must not be overwritten."""
 
 
 def _json(file: Path) -> object:
@@ -36,15 +36,15 @@ def _json(file: Path) -> object:
 
 @dataclass(frozen=True, slots=True)
 class Format:
-    """One kind of stored file. The module that gives it its meaning declares it as ``FORMAT``.
+    """The format of one kind of stored file. The module that owns the file declares it as ``FORMAT``.
 
     Attributes:
-        name: a noun for messages: "fingerprint".
-        version: the newest that this release reads, and the one that it writes.
-        migrations: by version, what makes a document of the next version from one of that version.
-        load: returns the document in a file, if that is not plain JSON.
-        indented: people read and compare it, so it has a line for each value, and sorted keys.
-        private: only its owner can read it.
+        name: a noun for error messages, such as "fingerprint".
+        version: the version that this release writes, and the newest that it reads.
+        migrations: for each older version, the function that upgrades a document to the next version.
+        load: reads the document from a file; the default reads plain JSON.
+        indented: write one value per line with sorted keys, for files that people read and diff.
+        private: make the file readable only by its owner.
 
     """
 
@@ -57,10 +57,10 @@ class Format:
     private: bool = False
 
     def current(self, document: Mapping[str, Any], file: Path | None = None) -> Document:
-        """Return a document as the newest version has it, without the version. Raises Unreadable, or Newer."""
+        """Migrate a document to the newest version and drop the version key. Raises Unreadable or Newer."""
         version = document.get(KEY, 1)
         if type(version) is not int or version < 1:
-            raise Unreadable(f"its {KEY} is not a whole number from 1", file)
+            raise Unreadable(f"its {KEY} is not a positive integer", file)
         if version > self.version:
             why = f"it has {KEY} {version}; this version reads up to {self.version}: upgrade clusterspec"
             raise Newer(why, file)
@@ -70,11 +70,11 @@ class Format:
         return content
 
     def versioned(self, content: Mapping[str, Any]) -> Document:
-        """Return the document that stores this content."""
+        """Add the version key to the content."""
         return {KEY: self.version, **content}
 
     def read(self, file: Path, decode: Callable[[Document], T]) -> T:
-        """Return what a file holds. decode: gets `current`, and may fail on another shape. Raises Unreadable."""
+        """Load, migrate and decode a file. Raises Unreadable, also if ``decode`` rejects the structure."""
         try:
             return decode(self.current(cast("Document", self.load(file)), file))
         except Unreadable:
@@ -82,10 +82,10 @@ class Format:
         except OSError as error:
             raise Unreadable(error.strerror or str(error), file) from None
         except _DAMAGE:
-            raise Unreadable(f"it is not a whole {self.name}", file) from None
+            raise Unreadable(f"it is not a valid {self.name}", file) from None
 
     def recall(self, file: Path, decode: Callable[[Document], T]) -> T | None:
-        """Like `read`, for a file that can begin anew: None if it is missing or damaged. Raises Newer."""
+        """Like `read`, but return None if the file is missing or corrupt. Raises Newer."""
         try:
             return self.read(file, decode)
         except Newer:
@@ -94,7 +94,7 @@ class Format:
             return None
 
     def write(self, file: Path, content: Mapping[str, Any]) -> bytes:
-        """Replace a file atomically by JSON, and return its bytes. Raises OSError."""
+        """Replace a file atomically with JSON, and return its bytes. Raises OSError."""
         document = self.versioned(content)
         if self.indented:
             written = json.dumps(document, indent=1, sort_keys=True, ensure_ascii=False) + "\n"

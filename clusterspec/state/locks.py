@@ -10,9 +10,9 @@ from pathlib import Path
 
 @contextlib.contextmanager
 def exclusive(lock: Path, *, busy: Exception | None = None) -> Generator[None]:
-    """Hold the lock on a file, which is made if it is missing. The kernel releases it with this process.
+    """Hold an exclusive lock on a file, creating it if needed. The kernel releases the lock on exit.
 
-    busy: is raised if another process holds it; without that, it is waited for.
+    If another process holds the lock, raise ``busy``, or wait if ``busy`` is None.
     """
     lock.parent.mkdir(parents=True, exist_ok=True)
     with lock.open("a") as held:

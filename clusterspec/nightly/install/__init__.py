@@ -1,1 +1,1 @@
-"""Installs the nights of a cluster, as a timer of systemd or as a CronJob."""
+"""Schedules nightly runs with a systemd timer or a Kubernetes CronJob."""

@@ -1,4 +1,4 @@
-"""The objects of nights in Kubernetes: those of ``deploy/kubernetes``, for one inventory and one image."""
+"""Renders the manifests in ``deploy/kubernetes`` for one inventory and one image."""
 
 from __future__ import annotations
 
@@ -26,7 +26,10 @@ Object = dict[str, Any]
 
 @dataclass(frozen=True)
 class CronJob:
-    """The nights of a plan in its own cluster. shards: 0 for one pod. wide: with the roles that are as good as root."""
+    """Nightly runs inside the cluster under test.
+
+    ``shards`` is 0 for a single pod. ``wide`` grants roles that are equivalent to root access.
+    """
 
     plan: Plan
     image: str
@@ -34,18 +37,18 @@ class CronJob:
     wide: bool = False
 
     def check(self) -> None:
-        """Raise ``Problem`` for the first reason why these nights cannot be green."""
+        """Raise ``Problem`` for the first setting with which the nightly runs could never pass."""
         plan = self.plan
         if plan.inventory.cluster.provider == "lab" or plan.profile == "all":
             raise Problem(
-                "nights that build or disrupt a cluster would stop their own pods", "use a timer of systemd"
+                "nightly runs that build or disrupt a cluster would stop their own pods", "use a systemd timer"
             )
         if not re.fullmatch(r"[a-z0-9][\w.:/@-]*", self.image, re.ASCII):
             raise Problem(
-                "the pods need an image", "push one as docs/nightly.md explains, and name it by --image"
+                "the pods need an image", "push one as docs/nightly.md explains, and pass it with --image"
             )
         if not 0 <= self.shards <= MOST_SHARDS:
-            raise Problem(f"a night cannot have {self.shards} shards", f"choose from 0 to {MOST_SHARDS}")
+            raise Problem(f"a nightly run cannot have {self.shards} shards", f"choose from 0 to {MOST_SHARDS}")
         if plan.profile == "conformance" and not self.wide:
             raise Problem(
                 "the profile conformance needs roles that read every Secret, and can become root on a node",
@@ -54,11 +57,11 @@ class CronJob:
 
     @cached_property
     def contents(self) -> pod.Contents:
-        """What the pods mount."""
+        """The files and credentials that the pods mount."""
         return pod.contents(self.plan)
 
     def surroundings(self) -> list[Object]:
-        """All that the pods need but the Secret, in the order in which it can be applied."""
+        """Return the objects that the pods need, except the Secret, in the order in which to apply them."""
         (volume,) = _template("base/volume.yaml")
         volume["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
         base = paths.DEPLOY / "kubernetes/base"
@@ -73,7 +76,7 @@ class CronJob:
         ]
 
     def withdrawn(self) -> list[Object]:
-        """The bindings that an installation with other options may have left, and that these nights do not need."""
+        """Return the unneeded role bindings that an installation with other options may have left behind."""
         own = self.surroundings()
         every = (*self._roles("conformance"), *wide_rights())
         return [each for each in every if each["kind"].endswith("RoleBinding") and each not in own]
@@ -83,7 +86,7 @@ class CronJob:
         return list(yaml.safe_load_all(rbac.manifest(needed, rbac.secrets(flattened(self.plan.inventory)))))
 
     def schedule(self) -> Object:
-        """The CronJob itself."""
+        """Build the CronJob manifest."""
         plan = self.plan
         (made,) = _template("base/cronjob.yaml")
         made["spec"] |= {"schedule": f"{plan.at.minute} {plan.at.hour} * * *", "suspend": False}
@@ -106,13 +109,13 @@ class CronJob:
         return _in_namespace(made)
 
     def trial(self) -> Object:
-        """A Job whose one pod is that of a night, and only sends the first heartbeat."""
+        """Build a Job that uses the nightly pod template but only sends the first heartbeat."""
         template = copy.deepcopy(self.schedule()["spec"]["jobTemplate"]["spec"]["template"])
         (container,) = template["spec"]["containers"]
         container["args"] = [*_unsharded(container), FIRST_HEARTBEAT]
         container["terminationMessagePolicy"] = "FallbackToLogsOnError"
         template["spec"]["terminationGracePeriodSeconds"] = 10
-        # By these limits, the cluster removes the Job of an installation that was killed.
+        # These limits make the cluster remove the Job if the installer is killed.
         limits = {"activeDeadlineSeconds": max(round(self.plan.within), 1), "ttlSecondsAfterFinished": 600}
         return {
             "apiVersion": "batch/v1",
@@ -122,14 +125,14 @@ class CronJob:
         }
 
     def files(self) -> dict[str, str]:
-        """The manifests by their names, for a repository. None has a secret."""
+        """Return the manifests by file name, for a Git repository. They contain no secrets."""
         objects = {"clusterspec-nightly.yaml": [*self.surroundings(), self.schedule()]}
         return {
             name: yaml.dump_all(each, Dumper=_Readable, sort_keys=False) for name, each in objects.items()
         }
 
     def by_hand(self) -> list[str]:
-        """What remains to do after the manifests were only written."""
+        """List the manual steps that remain after ``--write-to``."""
         sources = {
             **{key: f"${name}" for key, name in self.contents.variables.items()},
             **self.contents.named,
@@ -141,7 +144,7 @@ class CronJob:
 
     @cached_property
     def _keys(self) -> Mapping[str, str]:
-        """The key in the ConfigMap of each file, which cannot have a slash."""
+        """The ConfigMap key for each file. Keys cannot contain slashes."""
         return {
             name: f"{number}-{re.sub(r'[^A-Za-z0-9_.-]', '-', name)[-200:]}" if "/" in name else name
             for number, name in enumerate(self.contents.files)
@@ -178,7 +181,7 @@ def _config_map(name: str, files: Mapping[str, bytes]) -> Object:
 
 
 class _Readable(yaml.SafeDumper):
-    """Writes a text of several lines as a block."""
+    """A YAML dumper that writes multi-line strings in block style."""
 
 
 def _text(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:

@@ -1,4 +1,4 @@
-"""Applies the CronJob of the nights to their cluster."""
+"""Installs the nightly CronJob in the cluster."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _SECRET: Object = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": SE
 
 @dataclass(frozen=True, slots=True)
 class _Trial:
-    """The state of the pod that sends the first heartbeat. why: what keeps it from succeeding."""
+    """The state of the pod that sends the first heartbeat. ``why`` says why it has not succeeded."""
 
     succeeded: bool = False
     ended: bool = False
@@ -35,11 +35,11 @@ class _Trial:
 
 
 def install(nights: CronJob, api: Api) -> Iterator[str]:
-    """Apply what the pods need, wait for a first heartbeat, and only then apply the CronJob; yield each step in words.
+    """Apply the prerequisites, wait for a first heartbeat, and then apply the CronJob. Yield progress messages.
 
     Raises:
         Problem: nothing was changed.
-        NoHeartbeat: the CronJob is as it was.
+        NoHeartbeat: the CronJob is unchanged.
         CannotObserve: the API server does not answer.
 
     """
@@ -48,9 +48,9 @@ def install(nights: CronJob, api: Api) -> Iterator[str]:
     known = {*values, *part(stored or {}, "data")}
     lacking = [name for key, name in nights.contents.variables.items() if key not in known]
     if needed := [f"${each}" for each in lacking if each in nights.plan.variables(needed=True)]:
-        raise Problem(f"the pods have no value for {', '.join(needed)}", "set each, and install again")
+        raise Problem(f"the pods have no value for {', '.join(needed)}", "set these variables, and install again")
     for each in objects:
-        # The modes of a claim cannot be changed, and its volume has the saved runs.
+        # Keep an existing PVC: its access modes are immutable, and it holds the saved runs.
         if each["kind"] != "PersistentVolumeClaim" or not api.get("the volume", _path(each), optional=True):
             _apply(api, each)
     for each in nights.withdrawn():
@@ -58,7 +58,7 @@ def install(nights: CronJob, api: Api) -> Iterator[str]:
     secret = {**_SECRET, "data": {key: b64encode(value).decode() for key, value in values.items()}}
     if stored is None:
         _create(api, secret)
-    else:  # keys that this shell lacks stay
+    else:  # keep the keys whose variables are not set in this shell
         _send(api, "PATCH", _path(secret), secret, "application/merge-patch+json")
     yield f"applied {len(objects) + 1} objects: the namespace {NAMESPACE}, roles, the inventory and its credentials"
     yield from (f"${each} is not set: scenarios that need it are unknown" for each in lacking)
@@ -67,7 +67,7 @@ def install(nights: CronJob, api: Api) -> Iterator[str]:
     yield nights.plan.proof
     _apply(api, nights.schedule())
     yield (
-        "applied the CronJob; a night at once: "
+        "applied the CronJob; to start a run now: "
         f"kubectl create job --namespace={NAMESPACE} --from=cronjob/clusterspec-nightly first-night"
     )
 

@@ -1,4 +1,4 @@
-"""What is to be installed, and whether such nights can ever be green and be heard of."""
+"""The settings of a nightly installation, and checks that its runs can pass and be reported."""
 
 from __future__ import annotations
 
@@ -14,23 +14,28 @@ from clusterspec.nightly import heartbeat
 from clusterspec.nightly.profiles import FREQUENT, PROFILES
 
 FIRST_HEARTBEAT = "--first-heartbeat"
-"""The option by which the installed command tries the cluster and the channels, and runs no scenario."""
+"""The option that makes the installed command test the cluster and channels without running scenarios."""
 STATE = Path("/var/lib/clusterspec-nightly")
 _AFTER_THE_DEADLINE = 2 * 3600
 
 
 class NoHeartbeat(Problem):
-    """The first heartbeat has not arrived, and no night was scheduled."""
+    """The first heartbeat did not arrive, so no nightly run was scheduled."""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The nights of one inventory.
+    """The schedule and options of an inventory's nightly runs.
 
-    name: of the units. confirmed: the cluster that may be disrupted. at: the time of day, in ``zone`` or else in the
-    scheduler's own. within: the seconds to wait for the first heartbeat. suite: the user's own scenarios.
-    context: of the kubeconfig, if the file of the inventory does not name it.
-    every: the minutes between two nights, in place of ``at``.
+    Attributes:
+        name: the name of the systemd units.
+        confirmed: the name of the cluster that may be disrupted.
+        at: the start time, in ``zone`` or else in the scheduler's time zone.
+        within: how many seconds to wait for the first heartbeat.
+        suite: the folder of the user's own scenarios.
+        context: the kubeconfig context, if the inventory file does not name it.
+        every: the interval between runs in minutes, which replaces ``at``.
+
     """
 
     inventory: Inventory
@@ -47,7 +52,7 @@ class Plan:
 
     @property
     def options(self) -> tuple[str, ...]:
-        """Those of a night, beside its inventory and its folder."""
+        """The command-line options of each run, other than the inventory and the run folder."""
         return (
             f"--profile={self.profile}",
             *([f"--confirm-target={self.confirmed}"] if self.confirmed else []),
@@ -55,29 +60,29 @@ class Plan:
 
     @property
     def pins(self) -> Path:
-        """The file of the pins."""
+        """The pins file, which holds the expected results."""
         return self.file.with_suffix(".pins")
 
     @property
     def longest(self) -> int:
-        """The seconds after which the scheduler ends a night that its own deadline has not ended."""
+        """The number of seconds after which the scheduler kills a run that has overrun its own deadline."""
         return round(self.inventory.nightly.deadline) + _AFTER_THE_DEADLINE
 
     @property
     def advice(self) -> str:
-        """What to set at the endpoint of the heartbeat."""
+        """The recommended settings for the heartbeat monitor."""
         settings = self.inventory.nightly
         if settings.heartbeat is None:
-            return "Without [nightly.heartbeat], no message tells you when the nights stop."
+            return "Without [nightly.heartbeat], no message tells you when the nightly runs stop."
         return heartbeat.advice(settings.heartbeat, settings.deadline, self.every)
 
     @property
     def proof(self) -> str:
-        """The line by which the trial of the installed command says that nights will be heard of."""
+        """The output line with which the trial run confirms that reporting works."""
         return f"{self.inventory.nightly.channels[0]}: works"
 
     def variables(self, *, needed: bool) -> list[str]:
-        """The environment variables of the credentials without which no night is reported, or of the others."""
+        """Return the credentials' environment variables that are, or are not, needed to report a run."""
         inventory = self.inventory
         reporting = {*inventory.nightly.credentials.values(), inventory.cluster.kubeconfig}
         found = {
@@ -88,17 +93,17 @@ class Plan:
         return sorted(found)
 
     def check(self) -> None:
-        """Raise ``Problem`` for the first reason why these nights would be of no use."""
+        """Raise ``Problem`` for the first setting that is invalid or would make the runs useless."""
         cluster = self.inventory.cluster
         if not self.inventory.nightly.channels:
             raise Problem(
-                f"{self.file} has no heartbeat and no other channel, so nobody would hear of the nights",
+                f"{self.file} has no heartbeat and no other channel, so nobody would be notified of the results",
                 "add [nightly.heartbeat], or notifications to [nightly]: docs/nightly.md",
             )
         if self.profile not in PROFILES:
             raise Problem(f"there is no profile {self.profile!r}", f"choose one of {', '.join(PROFILES)}")
         if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,62}", self.name):
-            raise Problem(f"{self.name!r} cannot name a unit", "give --name letters, digits and hyphens")
+            raise Problem(f"{self.name!r} is not a valid unit name", "use only letters, digits and hyphens in --name")
         if self.zone and self.zone not in zoneinfo.available_timezones():
             raise Problem(f"there is no time zone {self.zone!r}", "name one such as Europe/Berlin")
         if self.every and self.profile not in FREQUENT:
@@ -108,11 +113,11 @@ class Plan:
             )
         if self.every and self.inventory.nightly.plant_faults:
             raise Problem(
-                "each of these nights would plant a fault", "remove nightly.plant_faults, or --every"
+                "each of these frequent runs would inject a fault", "remove nightly.plant_faults, or --every"
             )
         disrupts = self.profile == "all" or self.inventory.nightly.plant_faults
         if cluster.provider != "lab" and (disrupts or self.confirmed) and self.confirmed != cluster.name:
             raise Problem(
-                f"nights may disrupt {cluster.name} only with consent that names it",
+                f"nightly runs may disrupt {cluster.name} only if you confirm its name",
                 f"add --confirm-target={cluster.name}",
             )

@@ -1,4 +1,4 @@
-"""An inventory as a pod sees it, with the files and the credentials that it names."""
+"""Rewrites an inventory for use in a pod, and collects the files and credentials that it refers to."""
 
 from __future__ import annotations
 
@@ -24,16 +24,16 @@ from clusterspec.resources import baseline
 CREDENTIALS = "/run/secrets/credentials"
 _KUBECONFIG = "kubeconfig"
 _LARGEST = 1_000_000
-"""The bytes that a ConfigMap or a Secret can have, with room for its keys."""
+"""The size limit of a ConfigMap or Secret in bytes, leaving room for the keys."""
 _SUITE = ("*.py", "features/**/*", "steps/**/*")
 
 
 @dataclass(frozen=True, slots=True)
 class Contents:
-    """What a pod mounts. files: by their paths beside the inventory; none is secret.
+    """The files and credentials that a pod mounts.
 
-    named: the files that the inventory names, by their keys in the Secret. variables: the environment variable of
-    each further key.
+    ``files`` holds non-secret files by their path relative to the inventory. ``named`` maps Secret keys to the files
+    that the inventory refers to, and ``variables`` maps the other Secret keys to environment variables.
     """
 
     files: Mapping[str, bytes]
@@ -41,7 +41,7 @@ class Contents:
     variables: Mapping[str, str] = field(default_factory=dict[str, str])
 
     def secrets(self) -> dict[str, bytes]:
-        """The values of the Secret, without the variables that are not set here. Raises ``Problem``."""
+        """Read the Secret's values, skipping unset environment variables. Raises ``Problem``."""
         found = {key: _read(file) for key, file in self.named.items()}
         for key, name in self.variables.items():
             if value := os.environ.get(name):
@@ -50,12 +50,12 @@ class Contents:
 
 
 def _portable(name: str, credential: Credential) -> Credential:
-    """A pod has neither the program nor the keyring of a command, so it receives what that prints."""
+    """Replace a credential command with its output, because a pod has neither the program nor its keyring."""
     return Credential(file=printed.file(name, credential.command)) if credential.command else credential
 
 
 def contents(plan: Plan) -> Contents:
-    """Raises ``Problem`` if the inventory needs what a pod cannot have."""
+    """Build the pod's contents. Raises ``Problem`` if the inventory needs something unavailable in a pod."""
     inventory, settings = plan.inventory, plan.inventory.nightly
     if settings.pages:
         raise Problem("a pod cannot write to nightly.pages", "use [nightly.bucket] in its place")
@@ -96,12 +96,12 @@ def contents(plan: Plan) -> Contents:
 
 
 def _pins(file: Path) -> str:
-    """The pins, with those that differ in a pod."""
+    """Read the pins file, and override the expected results that differ in a pod."""
     try:
         text = userfiles.text(file)
     except (OSError, userfiles.Unreadable) as error:
         raise Problem(
-            f"{file} cannot be read: {error}", "write it again by `clusterspec report pin`"
+            f"{file} cannot be read: {error}", "regenerate it with `clusterspec report pin`"
         ) from None
     for line in (paths.DEPLOY / "kubernetes/pod.pins").read_text(encoding="utf-8").splitlines():
         text = text.replace(f"\n{line.partition(': ')[0]}: run\n", f"\n{line}\n")
@@ -109,7 +109,7 @@ def _pins(file: Path) -> str:
 
 
 def _paths(value: object, place: str) -> Iterator[tuple[str, Path]]:
-    """The files in a part of an inventory, with their keys."""
+    """Yield the dotted key and path of every file that a part of an inventory refers to."""
     if isinstance(value, Path):
         if value.is_dir():
             raise Problem(
@@ -139,13 +139,13 @@ def _relocated(value: Any, keys: Mapping[str, str]) -> Any:
 
 
 def _known_host(name: str, vantage: VantageSpec) -> str:
-    """The lines of a vantage point in this user's known hosts."""
+    """Return a vantage point's entries from the current user's known_hosts file."""
     if vantage.kind == "local":
         return ""
     if vantage.kind != "ssh":
         raise Problem(f"a pod cannot enter the namespace of vantages.{name}", 'give it kind = "ssh"')
     if vantage.identity_file is None:
-        raise Problem(f"a pod has no ssh key for vantages.{name}", "name one by its identity_file")
+        raise Problem(f"a pod has no ssh key for vantages.{name}", "set its identity_file")
     known = Path("~/.ssh/known_hosts").expanduser()
     argv = ["ssh-keygen", "-F", str(vantage.host), "-f", str(known)]
     found = subprocess.run(argv, capture_output=True, text=True, check=False).stdout
@@ -157,7 +157,7 @@ def _known_host(name: str, vantage: VantageSpec) -> str:
 
 
 def _suite(folder: Path) -> dict[str, bytes]:
-    """The user's own scenarios, with the modules that their steps may import."""
+    """Read the user's own scenarios and the modules that their steps may import."""
     found = sorted(each for pattern in _SUITE for each in folder.glob(pattern))
     names = {file.relative_to(folder): file for file in found if file.is_file()}
     return {
@@ -179,5 +179,5 @@ def _read(file: Path) -> bytes:
 
 def _within_limit(files: dict[str, bytes], what: str) -> dict[str, bytes]:
     if sum(map(len, files.values())) > _LARGEST:
-        raise Problem(f"{what} have more than the 1 MB that Kubernetes stores", "use a timer of systemd")
+        raise Problem(f"{what} exceed the 1 MB size limit of a Kubernetes object", "use a systemd timer")
     return files

@@ -1,4 +1,4 @@
-"""The nights as a timer of systemd: the units of ``deploy/systemd``, for this Python and one inventory."""
+"""Renders and installs the units in ``deploy/systemd`` for this Python interpreter and one inventory."""
 
 from __future__ import annotations
 
@@ -22,17 +22,17 @@ CONFIGURATION = Path("/etc/clusterspec")
 USER = "clusterspec"
 _UNITS = Path("/etc/systemd/system")
 _RUNNING = Path("/run/systemd/system")
-"""Exists where systemd runs; its units last until the next boot."""
+"""The runtime unit directory. It exists only if systemd is running, and is emptied on reboot."""
 _HOMES = ("/home", "/root")
 _TEMPORARY = ("/tmp", "/var/tmp")  # noqa: S108 - only to recognise them
 _PASSED_ON = ("KUBECONFIG", "REQUESTS_CA_BUNDLE", "SSL_CERT_FILE")
-"""Variables with paths, which the service gets from the installation."""
+"""Path variables that the service inherits from the installer's environment."""
 _ACCOUNT = f'u {USER} - "Nightly runs of the cluster specification" {STATE}\n'
 
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """The units of a plan. python: has the package, or finds it in ``folder``."""
+    """The systemd units for a plan. ``python`` must have the package installed or find it in ``folder``."""
 
     plan: Plan
     python: Path = Path(sys.executable)
@@ -50,14 +50,14 @@ class Service:
 
     @property
     def needs_root(self) -> bool:
-        """Whether a night builds or enters network namespaces."""
+        """Whether a run creates or enters network namespaces."""
         inventory = self.plan.inventory
         entered = any(each.kind == "namespace" for each in inventory.vantages.values())
         return inventory.cluster.provider == "lab" or entered
 
     @property
     def user(self) -> str:
-        """The owner of the inventory, who can read what it names; in place of root an account without rights."""
+        """The service user: the inventory's owner, who can read its files, or an unprivileged user for root."""
         if self.needs_root:
             return "root"
         owner = self.plan.file.stat().st_uid
@@ -66,10 +66,10 @@ class Service:
         try:
             return pwd.getpwuid(owner).pw_name
         except KeyError:
-            raise Problem(f"{self.plan.file} belongs to no user", "change its owner by chown") from None
+            raise Problem(f"{self.plan.file} belongs to no user", "change its owner with chown") from None
 
     def files(self) -> dict[str, str]:
-        """The texts of the units by their names."""
+        """Render the unit files, keyed by file name."""
         plan, templates = self.plan, paths.DEPLOY / "systemd"
         service = _changed(
             (templates / "clusterspec-nightly@.service").read_text(encoding="utf-8"),
@@ -89,7 +89,7 @@ class Service:
         return {f"{self.unit}.service": _headed(service), f"{self.unit}.timer": _headed(timer)}
 
     def by_hand(self) -> list[str]:
-        """What remains to do after the units were only written."""
+        """List the manual steps that remain after ``--write-to``."""
         account = f"the system user {USER}, " if self.user == USER else ""
         files = ", ".join(self.plan.variables(needed=True))
         needs = f"{account}the folder {self.credentials}{f' with the files {files}' if files else ''}"
@@ -98,7 +98,7 @@ class Service:
         ]
 
     def trial(self, service: str, output: Path) -> str:
-        """A unit that sends the first heartbeat under all settings of this text of the service."""
+        """Derive a unit that keeps all settings of ``service`` but only sends the first heartbeat."""
         return (
             f"{service}\n[Service]\nExecStart=\nExecStart={self._command()} $OPTIONS {FIRST_HEARTBEAT}\n"
             f"TimeoutStartSec={self.plan.within:.0f}s\nTimeoutStopSec=10s\n"
@@ -106,7 +106,7 @@ class Service:
         )
 
     def lacking(self, *, needed: bool) -> list[Path]:
-        """The files of credentials that do not exist; needed: as ``Plan.variables``."""
+        """Return the credential files that do not exist. ``needed`` is as in ``Plan.variables``."""
         names = [each for each in self.plan.variables(needed=needed) if each not in self._passed_on()]
         return [file for each in names if not (file := self.credentials / each).is_file()]
 
@@ -119,7 +119,7 @@ class Service:
         return " ".join([*quoted, "--run-dir=%S/clusterspec-nightly/%i"])
 
     def _access(self) -> Iterator[str]:
-        """What this installation needs beyond the confinement of the template."""
+        """Yield the settings that relax the template's sandbox for this installation."""
         settings, user = self.plan.inventory.nightly, self.user
         yield from (f"Environment={_quoted(f'{name}={value}')}" for name, value in self._passed_on().items())
         yield from (
@@ -152,7 +152,7 @@ class Service:
         }
 
     def _below(self, folders: Sequence[str]) -> bool:
-        """Whether something that a night reads is in one of these folders."""
+        """Whether any file that a run reads is under one of these folders."""
         named = [each.file for each in self.plan.inventory.credentials.values() if each.file]
         named += filter(None, [self.plan.inventory.cluster.ca_file])
         passed = [Path(each) for value in self._passed_on().values() for each in value.split(os.pathsep)]
@@ -173,11 +173,11 @@ def take_home_of_owner(inventory: Path) -> None:
 
 
 def install(service: Service) -> Iterator[str]:
-    """Write the units, wait for a first heartbeat, and only then start the timer; yield each step in words.
+    """Write the units, wait for a first heartbeat, and only then start the timer. Yield progress messages.
 
     Raises:
         Problem: nothing was changed.
-        NoHeartbeat: the units are written, and the timer is as it was.
+        NoHeartbeat: the units are written, and the timer is unchanged.
 
     """
     files = service.files()
@@ -198,7 +198,7 @@ def install(service: Service) -> Iterator[str]:
     yield from _first_heartbeat(service)
     _run("systemctl", "enable", f"{service.unit}.timer")
     _run("systemctl", "restart", f"{service.unit}.timer")
-    yield f"started {service.unit}.timer; a night at once: systemctl start {service.unit}"
+    yield f"started {service.unit}.timer; to start a run now: systemctl start {service.unit}"
 
 
 def _check(service: Service) -> None:
@@ -211,12 +211,12 @@ def _check(service: Service) -> None:
     if lacking := service.lacking(needed=True):
         raise Problem(
             f"the service has no value for {', '.join(f'${each.name}' for each in lacking)}",
-            f"write each into its file, for root only: {', '.join(map(str, lacking))}",
+            f"write each value to its file, readable only by root: {', '.join(map(str, lacking))}",
         )
 
 
 def _first_heartbeat(service: Service) -> list[str]:
-    """Run a copy of the service, with its drop-ins. A change of the service itself could outlast this process."""
+    """Run a temporary copy of the service and its drop-ins. Edits to the real one could survive a kill."""
     name = f"clusterspec-heartbeat@{service.plan.name}.service"
     unit, output = _RUNNING / name, Path("/run", f"{name}.output")
     _run("systemctl", "daemon-reload")
@@ -258,7 +258,7 @@ def _run(*argv: str, given: str = "") -> str:
 
 
 def _changed(template: str, **settings: str) -> str:
-    """The unit with other values for these keys, and without what refers to a checkout."""
+    """Override these keys in a unit template, and drop the parts that refer to a source checkout."""
     lines: list[str] = []
     for line in template[template.index("[Unit]") :].splitlines():
         key = line.partition("=")[0]
@@ -272,7 +272,7 @@ def _headed(unit: str) -> str:
 
 
 def _quoted(word: str) -> str:
-    """One word of a unit file (systemd.syntax), in which % begins no specifier."""
+    """Quote one word for a unit file (see systemd.syntax), escaping % specifiers."""
     if not word.isprintable():
         raise Problem(f"{word!r} has a character that a unit cannot have", "rename it")
     word = word.replace("%", "%%")
