@@ -18,15 +18,15 @@ UNITS = {
     "y": 31536000,
 }
 """Seconds per unit. The month follows VictoriaMetrics, and the year follows Prometheus."""
-_OF_GO = ("ms", "s", "m", "h")
-_OF_USERS = (*_OF_GO, "d", "w")
+_GO_UNITS = ("ms", "s", "m", "h")
+_USER_UNITS = (*_GO_UNITS, "d", "w")
 """The units that users may write. "M" is excluded because a user may mean minutes by it."""
 # In "15d or 512MiB", the M does not mean months.
 _PART = re.compile(rf"([0-9]{{1,64}}(?:\.[0-9]{{1,64}})?|\.[0-9]{{1,64}})(?!Mi?B)({'|'.join(UNITS)})")
-_WHOLE = re.compile(rf"(?:{_PART.pattern}){{1,{len(_OF_USERS)}}}")
+_WHOLE = re.compile(rf"(?:{_PART.pattern}){{1,{len(_USER_UNITS)}}}")
 
 
-def parse(duration: object, units: Collection[str] = _OF_USERS) -> float | None:
+def parse(duration: object, units: Collection[str] = _USER_UNITS) -> float | None:
     """Parse a duration into seconds. Return None unless the whole value is a duration in these units."""
     if not isinstance(duration, str) or not _WHOLE.fullmatch(duration):
         return None
@@ -35,7 +35,7 @@ def parse(duration: object, units: Collection[str] = _OF_USERS) -> float | None:
 
 def parse_go(duration: object) -> float | None:
     """Parse a Go duration, which has no unit larger than hours."""
-    return parse(duration, _OF_GO)
+    return parse(duration, _GO_UNITS)
 
 
 def seconds(text: object) -> float:

@@ -21,22 +21,22 @@ class Missing(ImportError):
 
 def lacking(extra: str) -> str:
     """Return a line that says how to install an extra; "" if it is installed. Nothing is imported."""
-    return "" if all(map(importlib.util.find_spec, MODULES[extra])) else _advice(extra)
+    return "" if all(map(importlib.util.find_spec, MODULES[extra])) else _format_install_hint(extra)
 
 
 def require(extra: str) -> None:
     """Raise `Missing` unless an extra is installed."""
-    if line := lacking(extra):
-        raise Missing(line)
+    if hint := lacking(extra):
+        raise Missing(hint)
 
 
 def explain(error: ImportError) -> str:
     """Return the installation hint for an error caused by a missing extra, or "" for any other error."""
     if isinstance(error, Missing):
         return str(error)
-    top = (error.name or "").partition(".")[0]
-    return next((_advice(extra) for extra, modules in MODULES.items() if top in modules), "")
+    package = (error.name or "").partition(".")[0]
+    return next((_format_install_hint(extra) for extra, modules in MODULES.items() if package in modules), "")
 
 
-def _advice(extra: str) -> str:
+def _format_install_hint(extra: str) -> str:
     return f'the extra "{extra}" is not installed: install clusterspec again as "clusterspec[{extra}]"'

@@ -20,45 +20,45 @@ ANY: Shape = object
 def parsed(data: bytes) -> JsonObject | None:
     """Return the JSON object in these bytes; None if they are anything else."""
     try:
-        found = json.loads(data)
+        value = json.loads(data)
     except ValueError:
         return None
-    return cast("JsonObject", found) if isinstance(found, dict) else None
+    return cast("JsonObject", value) if isinstance(value, dict) else None
 
 
-def listed(found: object) -> list[JsonObject]:
+def listed(value: object) -> list[JsonObject]:
     """Return parsed JSON that is a list of objects. Raises ValueError for anything else."""
-    items = cast("list[object]", found) if isinstance(found, list) else [None]
-    if not all(isinstance(one, dict) for one in items):
+    items = cast("list[object]", value) if isinstance(value, list) else [None]
+    if not all(isinstance(item, dict) for item in items):
         raise ValueError(f"not a list of JSON objects: {str(items)[:100]}")
     return cast("list[JsonObject]", items)
 
 
-def shaped(found: object, shape: Shape) -> Any:
+def shaped(value: object, shape: Shape) -> Any:
     """Return the value if it has this shape.
 
     Otherwise raise ValueError with the path of the mismatch, but without the value, which may be secret.
     """
-    if wrong := next(_misfits(found, shape, "the response"), ""):
-        raise ValueError(wrong)
-    return found
+    if mismatch := next(_find_mismatches(value, shape, "the response"), ""):
+        raise ValueError(mismatch)
+    return value
 
 
-def _misfits(found: Any, shape: Shape, place: str) -> Iterator[str]:
+def _find_mismatches(value: Any, shape: Shape, path: str) -> Iterator[str]:
     kind = list if isinstance(shape, list) else dict if isinstance(shape, dict) else shape
-    if not isinstance(found, kind):
-        seen = "missing" if found is None else type(found).__name__
-        yield f"{place} is {seen}, where {kind.__name__ if isinstance(kind, type) else kind} is expected"
+    if not isinstance(value, kind):
+        actual_type = "missing" if value is None else type(value).__name__
+        yield f"{path} is {actual_type}, where {kind.__name__ if isinstance(kind, type) else kind} is expected"
     elif isinstance(shape, list):
-        for number, item in enumerate(cast("list[Any]", found)):
-            yield from _misfits(item, shape[0], f"{place}[{number}]")
+        for number, item in enumerate(cast("list[Any]", value)):
+            yield from _find_mismatches(item, shape[0], f"{path}[{number}]")
     elif isinstance(shape, dict):
-        given = cast("JsonObject", found)
-        keys: dict[str, Any] = dict.fromkeys(given, shape[str]) if str in shape else shape
+        mapping = cast("JsonObject", value)
+        keys: dict[str, Any] = dict.fromkeys(mapping, shape[str]) if str in shape else shape
         if not keys:
-            yield f"{place} is empty"
-        for key, inner in keys.items():
-            yield from _misfits(given.get(key), inner, f"{place}[{key!r}]")
+            yield f"{path} is empty"
+        for key, child_shape in keys.items():
+            yield from _find_mismatches(mapping.get(key), child_shape, f"{path}[{key!r}]")
 
 
 def part(item: JsonObject, *keys: str) -> JsonObject:
@@ -73,14 +73,14 @@ def parts(item: JsonObject, *keys: str) -> list[JsonObject]:
     return part(item, *keys[:-1]).get(keys[-1]) or []
 
 
-def tables(found: object) -> list[JsonObject]:
+def tables(value: object) -> list[JsonObject]:
     """Return the objects in a list and ignore anything else, since custom resources may hold any type."""
-    every = cast("list[Any]", found) if isinstance(found, list) else []
-    return [cast("JsonObject", entry) for entry in every if isinstance(entry, dict)]
+    entries = cast("list[Any]", value) if isinstance(value, list) else []
+    return [cast("JsonObject", entry) for entry in entries if isinstance(entry, dict)]
 
 
-def table(found: object, *keys: str) -> JsonObject:
+def table(value: object, *keys: str) -> JsonObject:
     """Like `part`, but tolerate values of the wrong type, which custom resources may have."""
     for key in keys:
-        found = cast("JsonObject", found).get(key) if isinstance(found, dict) else None
-    return cast("JsonObject", found) if isinstance(found, dict) else {}
+        value = cast("JsonObject", value).get(key) if isinstance(value, dict) else None
+    return cast("JsonObject", value) if isinstance(value, dict) else {}

@@ -49,13 +49,17 @@ def version() -> str:
 def commit() -> str:
     """Return the abbreviated commit SHA, with ".dirty" if files were changed, or "" if it is unknown."""
     if CHECKOUT and (CHECKOUT / ".git").exists():
-        return _described(CHECKOUT)
-    written = COMMIT.read_text(encoding="utf-8").strip()
+        return _describe_checkout(CHECKOUT)
+    recorded_commit = COMMIT.read_text(encoding="utf-8").strip()
     # The nightly container image contains a checkout without its .git directory.
-    return os.environ.get("CLUSTERSPEC_VERSION", "") if written.startswith("$Format") else written
+    return (
+        os.environ.get("CLUSTERSPEC_VERSION", "")
+        if recorded_commit.startswith("$Format")
+        else recorded_commit
+    )
 
 
-def _described(checkout: Path) -> str:
+def _describe_checkout(checkout: Path) -> str:
     import subprocess  # noqa: PLC0415
 
     # Ignore tags, because a shallow clone has none.
@@ -63,7 +67,9 @@ def _described(checkout: Path) -> str:
     # Inside a Git hook, these variables point to another repository.
     environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
     try:
-        done = subprocess.run(git, cwd=checkout, env=environment, capture_output=True, text=True, check=True)
+        process = subprocess.run(
+            git, cwd=checkout, env=environment, capture_output=True, text=True, check=True
+        )
     except (OSError, subprocess.CalledProcessError):
         return ""
-    return done.stdout.strip()
+    return process.stdout.strip()

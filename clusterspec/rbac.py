@@ -35,23 +35,37 @@ Recorded = Mapping[str, Mapping[str, tuple[str, ...]]]
 
 def of_run(run: Run) -> Recorded:
     """Collect the permissions used by passing scenarios, and by read-only ones with nothing to check."""
-    found = {ATTACHING: {"run": _least(run.rights)}} if run.rights else dict[str, dict[str, set[str]]]()
-    for each in run.scenarios:
-        profile = next((tag for tag in each.tags if tag in {"conformance", "disruptive"}), "")
-        has_looked = each.verdict is Verdict.UNSUPPORTED and "readonly" in each.tags and bool(each.rights)
-        if profile and (each.verdict is Verdict.PASS or has_looked):
-            name = each.id.partition("[")[0]
-            found.setdefault(profile, {}).setdefault(name, set()).update(_least(each.rights))
+    by_profile = (
+        {ATTACHING: {"run": _minimize_permissions(run.rights)}}
+        if run.rights
+        else dict[str, dict[str, set[str]]]()
+    )
+    for scenario in run.scenarios:
+        profile = next((tag for tag in scenario.tags if tag in {"conformance", "disruptive"}), "")
+        has_queried = (
+            scenario.verdict is Verdict.UNSUPPORTED and "readonly" in scenario.tags and bool(scenario.rights)
+        )
+        if profile and (scenario.verdict is Verdict.PASS or has_queried):
+            name = scenario.id.partition("[")[0]
+            by_profile.setdefault(profile, {}).setdefault(name, set()).update(
+                _minimize_permissions(scenario.rights)
+            )
     return {
-        profile: {name: tuple(sorted(rights)) for name, rights in sorted(each.items())}
-        for profile, each in found.items()
+        profile: {name: tuple(sorted(rights)) for name, rights in sorted(by_scenario.items())}
+        for profile, by_scenario in by_profile.items()
     }
 
 
-def _least(rights: Iterable[str]) -> set[str]:
+def _minimize_permissions(rights: Iterable[str]) -> set[str]:
     """Drop permissions that every user has. A scenario that discovers all API groups lists every kind."""
-    found = {each for each in rights if not each.partition(" ")[2].startswith(_PUBLIC)}
-    return {each for each in found if each[:5] != "list "} | {EVERY_KIND} if "get /apis" in rights else found
+    permissions = {
+        permission for permission in rights if not permission.partition(" ")[2].startswith(_PUBLIC)
+    }
+    return (
+        {permission for permission in permissions if permission[:5] != "list "} | {EVERY_KIND}
+        if "get /apis" in rights
+        else permissions
+    )
 
 
 def committed() -> Recorded:
@@ -62,8 +76,10 @@ def committed() -> Recorded:
 
 def save(run: Run) -> None:
     """Update `FOLDER`. Scenarios that the run left out, or that failed, keep what an earlier run recorded."""
-    before, now = committed(), of_run(run)
-    recorded = {each: {**before.get(each, {}), **now.get(each, {})} for each in (*before, *now)}
+    stored, current = committed(), of_run(run)
+    recorded = {
+        section: {**stored.get(section, {}), **current.get(section, {})} for section in (*stored, *current)
+    }
     FOLDER.mkdir(parents=True, exist_ok=True)
     (FOLDER / RECORDED).write_text(shown(recorded), encoding="utf-8")
     for profile in PROFILES:
@@ -73,7 +89,7 @@ def save(run: Run) -> None:
 
 def parsed(text: str) -> Recorded:
     """Parse the contents of `recorded.ini`."""
-    file = _file()
+    file = _create_parser()
     file.read_string(text)
     return {
         profile: {name: tuple(filter(None, rights.split(", "))) for name, rights in file[profile].items()}
@@ -83,25 +99,25 @@ def parsed(text: str) -> Recorded:
 
 def shown(recorded: Recorded) -> str:
     """Format permissions for `recorded.ini`, one line per scenario."""
-    file, text = _file(), StringIO()
+    file, text = _create_parser(), StringIO()
     file.read_dict(
         {
-            profile: {name: ", ".join(rights) for name, rights in sorted(each.items())}
-            for profile, each in sorted(recorded.items())
+            profile: {name: ", ".join(rights) for name, rights in sorted(by_scenario.items())}
+            for profile, by_scenario in sorted(recorded.items())
         }
     )
     file.write(text)
     return _HEAD + "\n".join(line.rstrip() for line in text.getvalue().strip().splitlines()) + "\n"
 
 
-def _file() -> ConfigParser:
+def _create_parser() -> ConfigParser:
     return ConfigParser(delimiters=("=",), interpolation=None, default_section="")
 
 
 def only_reads(rights: Iterable[str], tags: Iterable[str] = ()) -> bool:
     """Whether the permissions fit the `readonly` role: only reads, and no `…-admin` credential."""
     needed = tuple(rights)
-    administers = any(Right.of(each).credential.endswith("-admin") for each in needed)
+    administers = any(Right.of(permission).credential.endswith("-admin") for permission in needed)
     return not administers and not beyond_reading(needed, tags)
 
 
@@ -109,62 +125,74 @@ def of_profile(recorded: Recorded, profile: str) -> frozenset[str]:
     """Return all permissions that the scenarios of a profile need."""
     scenarios = recorded.get("conformance" if profile == "readonly" else profile, {})
     # No tags are passed, so the optional permissions of health scenarios are not granted.
-    chosen = [each for each in scenarios.values() if profile != "readonly" or only_reads(each)]
-    return frozenset(each for rights in (*chosen, *recorded.get(ATTACHING, {}).values()) for each in rights)
+    selected = [
+        permissions for permissions in scenarios.values() if profile != "readonly" or only_reads(permissions)
+    ]
+    return frozenset(
+        permission for rights in (*selected, *recorded.get(ATTACHING, {}).values()) for permission in rights
+    )
 
 
 def secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:
     """Return the namespace and name of each credential's Secret, given a saved run's flattened inventory."""
     start, end = "credentials.", ".kubernetes_secret.name"
     return {
-        place.removeprefix(start).removesuffix(end): (
-            settings[f"{place.removesuffix('name')}namespace"],
+        key.removeprefix(start).removesuffix(end): (
+            settings[f"{key.removesuffix('name')}namespace"],
             name,
         )
-        for place, name in settings.items()
-        if place.startswith(start) and place.endswith(end)
+        for key, name in settings.items()
+        if key.startswith(start) and key.endswith(end)
     }
 
 
 def manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]]) -> str:
     """Render a ServiceAccount with minimal roles as YAML. ``known`` is the result of `secrets`."""
     by_role: dict[str, list[Right]] = {}
-    for each in sorted(rights):
-        by_role.setdefault(Right.of(each).role, []).append(Right.of(each))
+    for permission in sorted(rights):
+        by_role.setdefault(Right.of(permission).role, []).append(Right.of(permission))
     text = [
-        _yaml("v1", "Namespace", ACCOUNT),
-        _yaml("v1", "ServiceAccount", ACCOUNT, ACCOUNT),
+        _render_object("v1", "Namespace", ACCOUNT),
+        _render_object("v1", "ServiceAccount", ACCOUNT, ACCOUNT),
     ]
-    for role, about in ROLES.items():
+    for role, description in ROLES.items():
         if role in by_role:
-            text.append(f"# {about}\n{_yaml(_RBAC, 'ClusterRole', role, rules=list(_rules(by_role[role])))}")
-            text += [_binding(role)] if role in {READ, CHANGE} else []
-    named: dict[str, set[str]] = {}
-    for each in by_role.get(SECRETS, ()):
-        if each.credential in known:
-            namespace, name = known[each.credential]
-            named.setdefault(namespace, set()).add(name)
-    for namespace, names in sorted(named.items()):
+            text.append(
+                "# "
+                f"{description}\n{_render_object(_RBAC, 'ClusterRole', role, rules=list(_build_rules(by_role[role])))}"
+            )
+            text += [_render_binding(role)] if role in {READ, CHANGE} else []
+    secrets_by_namespace: dict[str, set[str]] = {}
+    for permission in by_role.get(SECRETS, ()):
+        if permission.credential in known:
+            namespace, name = known[permission.credential]
+            secrets_by_namespace.setdefault(namespace, set()).add(name)
+    for namespace, names in sorted(secrets_by_namespace.items()):
         rule = {"apiGroups": [""], "resources": ["secrets"], "resourceNames": sorted(names), "verbs": ["get"]}
-        text += [_yaml(_RBAC, "Role", SECRETS, namespace, rules=[rule]), _binding(SECRETS, namespace)]
+        text += [
+            _render_object(_RBAC, "Role", SECRETS, namespace, rules=[rule]),
+            _render_binding(SECRETS, namespace),
+        ]
     return "---\n".join(text)
 
 
-def _rules(rights: Iterable[Right]) -> Iterator[dict[str, list[str]]]:
+def _build_rules(rights: Iterable[Right]) -> Iterator[dict[str, list[str]]]:
     verbs: dict[tuple[str, str], set[str]] = {}
-    for each in rights:
-        verbs.setdefault((each.group, each.resource), set()).add(each.verb)
-    together: dict[tuple[str, bool, tuple[str, ...]], list[str]] = {}
-    for (group, resource), found in sorted(verbs.items()):
-        together.setdefault((group, resource.startswith("/"), tuple(sorted(found))), []).append(resource)
-    for (group, is_path, allowed), resources in together.items():
-        place = {"nonResourceURLs": resources} if is_path else {"apiGroups": [group], "resources": resources}
-        yield {**place, "verbs": list(allowed)}
+    for permission in rights:
+        verbs.setdefault((permission.group, permission.resource), set()).add(permission.verb)
+    grouped: dict[tuple[str, bool, tuple[str, ...]], list[str]] = {}
+    for (group, resource), resource_verbs in sorted(verbs.items()):
+        grouped.setdefault((group, resource.startswith("/"), tuple(sorted(resource_verbs))), []).append(
+            resource
+        )
+    for (group, is_path, allowed), resources in grouped.items():
+        target = {"nonResourceURLs": resources} if is_path else {"apiGroups": [group], "resources": resources}
+        yield {**target, "verbs": list(allowed)}
 
 
-def _binding(role: str, namespace: str = "") -> str:
+def _render_binding(role: str, namespace: str = "") -> str:
     kind = "Role" if namespace else "ClusterRole"
-    return _yaml(
+    return _render_object(
         _RBAC,
         f"{kind}Binding",
         role,
@@ -174,7 +202,7 @@ def _binding(role: str, namespace: str = "") -> str:
     )
 
 
-def _yaml(group: str, kind: str, name: str, namespace: str = "", **more: Any) -> str:
+def _render_object(group: str, kind: str, name: str, namespace: str = "", **more: Any) -> str:
     version = group if group == "v1" else f"{group}/v1"
     metadata = {"name": name, **({"namespace": namespace} if namespace else {})}
     return yaml.safe_dump(

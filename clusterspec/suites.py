@@ -47,7 +47,7 @@ class Suite:
     def folders(self) -> tuple[Path, ...]:
         """The folders that pytest must collect to find all scenarios of the suite."""
         return (
-            tuple(each for each in (self.features, self.steps) if each.is_dir())
+            tuple(folder for folder in (self.features, self.steps) if folder.is_dir())
             if self.own
             else (self.steps,)
         )
@@ -80,12 +80,12 @@ class Name(Protocol):
 
 def is_checkout(folder: Path) -> bool:
     """Whether a folder is a checkout of this project."""
-    return bool(_OUR_PROJECT.search(_text(folder / "pyproject.toml")))
+    return bool(_OUR_PROJECT.search(_read_text(folder / "pyproject.toml")))
 
 
 def is_own(folder: Path) -> bool:
     """Whether a folder is a user's suite: its conftest names the plugin."""
-    return PLUGIN in _text(folder / "conftest.py") and not is_checkout(folder)
+    return PLUGIN in _read_text(folder / "conftest.py") and not is_checkout(folder)
 
 
 def beside(inventory: Path) -> Path | None:
@@ -93,16 +93,18 @@ def beside(inventory: Path) -> Path | None:
     return next(filter(is_own, Path(os.path.normpath(inventory.absolute())).parents[:2]), None)
 
 
-def found(given: Path | None, inventory: Path | None) -> tuple[Suite, ...]:
+def found(explicit_suite: Path | None, inventory: Path | None) -> tuple[Suite, ...]:
     """Return the built-in suite and the user's: explicit, next to the inventory, or the working directory."""
-    own = given or (inventory and beside(inventory)) or next(filter(is_own, [Path.cwd()]), None)
-    return (Suite(paths.ROOT), *([Suite(own.resolve(), own=True)] if own else []))
+    user_suite = (
+        explicit_suite or (inventory and beside(inventory)) or next(filter(is_own, [Path.cwd()]), None)
+    )
+    return (Suite(paths.ROOT), *([Suite(user_suite.resolve(), own=True)] if user_suite else []))
 
 
 def selects(word: str, name: Name) -> bool:
     """Whether a command-line argument selects a scenario by its id, example row, feature or category."""
-    place = word.strip("/")
-    return any(map(name.matches, (word, *successors(word)))) or f"{name.feature}/".startswith(f"{place}/")
+    prefix = word.strip("/")
+    return any(map(name.matches, (word, *successors(word)))) or f"{name.feature}/".startswith(f"{prefix}/")
 
 
 def names() -> list[str]:
@@ -110,18 +112,21 @@ def names() -> list[str]:
     words: set[str] = set()
     for suite in found(None, None):
         for file in suite.features.rglob("*.feature"):
-            words |= {file.relative_to(suite.features).with_suffix("").parts[0], *ID.findall(_text(file))}
+            words |= {
+                file.relative_to(suite.features).with_suffix("").parts[0],
+                *ID.findall(_read_text(file)),
+            }
     return sorted(words)
 
 
 def features_of(word: str, suite: Suite) -> list[Path]:
     """Find the feature files that a command-line argument selects, without parsing them as Gherkin."""
-    place, ids = word.strip("/"), {each.partition("[")[0] for each in (word, *successors(word))}
+    prefix, ids = word.strip("/"), {name.partition("[")[0] for name in (word, *successors(word))}
     return [
         file
         for file in sorted(suite.features.rglob("*.feature"))
-        if f"{file.relative_to(suite.features).with_suffix('').as_posix()}/".startswith(f"{place}/")
-        or ids.intersection(ID.findall(_text(file)))
+        if f"{file.relative_to(suite.features).with_suffix('').as_posix()}/".startswith(f"{prefix}/")
+        or ids.intersection(ID.findall(_read_text(file)))
     ]
 
 
@@ -145,11 +150,11 @@ def python() -> list[str]:
     """Return the command prefix that runs Python with this package, ignoring the working directory."""
     if paths.CHECKOUT is None:
         return [sys.executable, "-P"]
-    search = os.pathsep.join(filter(None, (str(paths.CHECKOUT), os.environ.get("PYTHONPATH"))))
-    return ["env", f"PYTHONPATH={search}", sys.executable, "-P"]
+    python_path = os.pathsep.join(filter(None, (str(paths.CHECKOUT), os.environ.get("PYTHONPATH"))))
+    return ["env", f"PYTHONPATH={python_path}", sys.executable, "-P"]
 
 
-def _text(file: Path) -> str:
+def _read_text(file: Path) -> str:
     with contextlib.suppress(OSError):
         return file.read_text(encoding="utf-8", errors="replace")
     return ""

@@ -86,12 +86,12 @@ def feature_of(module: str | Path) -> str:
 
     """
     file = Path(module).resolve()
-    roots = [each.parent for each in file.parents if each.name == suites.STEPS]
-    wanted = [suites.Suite(root).feature(file) for root in roots]
-    if found := next(filter(Path.is_file, wanted), None):
-        return str(found)
+    roots = [ancestor.parent for ancestor in file.parents if ancestor.name == suites.STEPS]
+    candidates = [suites.Suite(root).feature(file) for root in roots]
+    if feature := next(filter(Path.is_file, candidates), None):
+        return str(feature)
     raise FileNotFoundError(
-        f"{file} has no feature: {wanted[0]} does not exist"
-        if wanted
+        f"{file} has no feature: {candidates[0]} does not exist"
+        if candidates
         else f"{file} is not in a folder {suites.STEPS}/"
     )

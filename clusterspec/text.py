@@ -23,7 +23,7 @@ def clean(text: str) -> str:
     The result can be encoded as UTF-8 and is valid in XML 1.0, HTML and JSON.
     """
     text = _ANSI.sub("", text).replace("\r\n", "\n")
-    return _UNSAFE.sub(_escaped, text)
+    return _UNSAFE.sub(_escape_character, text)
 
 
 def decoded(content: bytes) -> tuple[str, bool]:
@@ -99,10 +99,10 @@ def duration(seconds: float) -> str:
         return f"{seconds * 1000:.0f} ms"
     if seconds < _MINUTE - 0.05:
         return f"{seconds:.1f} s"
-    whole = round(seconds)
-    if whole < _HOUR:
-        return f"{whole // 60} min {whole % 60:02d} s"
-    return f"{whole // 3600} h {whole % 3600 // 60:02d} min"
+    whole_seconds = round(seconds)
+    if whole_seconds < _HOUR:
+        return f"{whole_seconds // 60} min {whole_seconds % 60:02d} s"
+    return f"{whole_seconds // 3600} h {whole_seconds % 3600 // 60:02d} min"
 
 
 def age(since: datetime, now: datetime) -> str:
@@ -130,18 +130,18 @@ def timestamp(moment: datetime) -> str:
 def moment(stamp: str) -> datetime | None:
     """Parse an ISO 8601 timestamp into UTC. Return None if it is invalid."""
     try:
-        read = datetime.fromisoformat(stamp)
+        parsed_time = datetime.fromisoformat(stamp)
     except ValueError:
         return None
-    return read.replace(tzinfo=UTC) if read.tzinfo is None else read.astimezone(UTC)
+    return parsed_time.replace(tzinfo=UTC) if parsed_time.tzinfo is None else parsed_time.astimezone(UTC)
 
 
 def shown_time(stamp: str) -> str:
     """For display: ``2025-12-10 21:04:11 UTC``; the stamp itself if it cannot be parsed."""
-    read = moment(stamp)
-    return read.strftime("%Y-%m-%d %H:%M:%S UTC") if read else stamp
+    parsed_time = moment(stamp)
+    return parsed_time.strftime("%Y-%m-%d %H:%M:%S UTC") if parsed_time else stamp
 
 
-def _escaped(found: re.Match[str]) -> str:
-    code = ord(found[0])
+def _escape_character(match: re.Match[str]) -> str:
+    code = ord(match[0])
     return f"\\x{code:02x}" if code <= 0xFF else f"\\u{code:04x}"  # noqa: PLR2004 - one byte

@@ -23,7 +23,7 @@ _MARKS = (
     (codecs.BOM_UTF16_BE, "utf-16"),
 )
 _STRING = r'"(?:[^"\\\n]|\\.)*+"?|' + r"'[^'\n]*+'?"
-_NO_SYNTAX = re.compile(
+_COMMENTS_AND_STRINGS = re.compile(
     rf'''#[^\n]*+|"""(?:[^"\\]|\\[\s\S]|"(?!""))*+"*+|\'\'\'(?:[^']|'(?!\'\'))*+'*+|{_STRING}'''
 )
 """Matches comments and strings. Unterminated strings match too, so that no text is scanned twice."""
@@ -53,23 +53,23 @@ def text(path: Path, *, limit: int = LARGEST) -> str:
         content = file.read(limit + 1)
     if len(content) > limit:
         size = path.stat().st_size
-        found = f"a file of {size / _MIB:.1f} MiB," if size > limit else "a file"
-        raise Unreadable(f"{found} above the limit of {limit / _MIB:g} MiB")
+        description = f"a file of {size / _MIB:.1f} MiB," if size > limit else "a file"
+        raise Unreadable(f"{description} above the limit of {limit / _MIB:g} MiB")
     return decoded(content)
 
 
 def decoded(content: bytes) -> str:
     """Return UTF-8, UTF-16 or UTF-32 as text without a byte order mark, and with line feeds. Raises Unreadable."""
-    encoding = _encoding(content)
+    encoding = _detect_encoding(content)
     try:
-        found = content.decode(encoding)
+        decoded_text = content.decode(encoding)
     except UnicodeDecodeError as error:
         line = content[: error.start].decode(encoding, "replace").count("\n") + 1
         raise Unreadable(f"text that is not {encoding[:6].rstrip('-').upper()} (at line {line})") from None
-    return found.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
+    return decoded_text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
 
 
-def _encoding(content: bytes) -> str:
+def _detect_encoding(content: bytes) -> str:
     for mark, encoding in _MARKS:
         if content.startswith(mark):
             return encoding
@@ -85,33 +85,36 @@ def _encoding(content: bytes) -> str:
 
 def toml(path: Path, *, limit: int = LARGEST) -> dict[str, Any]:
     """Parse a TOML file. Raises like `text`, and Unreadable if it is invalid or nested too deeply."""
-    written = text(path, limit=limit)
+    source = text(path, limit=limit)
     # The parser's time and memory are quadratic in the number of parts of a key.
-    if any(each.count(".") >= DEEPEST for each in _BETWEEN_KEYS.split(_NO_SYNTAX.sub("", written))):
+    if any(
+        fragment.count(".") >= DEEPEST
+        for fragment in _BETWEEN_KEYS.split(_COMMENTS_AND_STRINGS.sub("", source))
+    ):
         raise Unreadable(_TOO_DEEP)
     try:
-        document = tomllib.loads(written)
+        document = tomllib.loads(source)
     except tomllib.TOMLDecodeError as error:
-        raise Unreadable(f"text that is not TOML ({error}{_pasted(written)})") from None
+        raise Unreadable(f"text that is not TOML ({error}{_describe_paste_artifact(source)})") from None
     except RecursionError:
         raise Unreadable(_TOO_DEEP) from None
     except ValueError:  # raised by int()
         raise Unreadable("a number with too many digits") from None
-    if _deeper(document, DEEPEST):
+    if _is_deeper_than(document, DEEPEST):
         raise Unreadable(_TOO_DEEP)
     return document
 
 
-def _pasted(written: str) -> str:
+def _describe_paste_artifact(source: str) -> str:
     """Name a hard-to-see copy-and-paste artifact that appears outside strings and comments, if any."""
-    syntax = _NO_SYNTAX.sub("", written)
-    return next((f"; it has {name}" for each, name in _PASTED.items() if each in syntax), "")
+    syntax = _COMMENTS_AND_STRINGS.sub("", source)
+    return next((f"; it has {name}" for artifact, name in _PASTED.items() if artifact in syntax), "")
 
 
-def _deeper(value: object, levels: int) -> bool:
+def _is_deeper_than(value: object, levels: int) -> bool:
     if not isinstance(value, dict | list):
         return False
-    inner = (
+    children = (
         cast("dict[str, object]", value).values() if isinstance(value, dict) else cast("list[object]", value)
     )
-    return not levels or any(_deeper(each, levels - 1) for each in inner)
+    return not levels or any(_is_deeper_than(child, levels - 1) for child in children)

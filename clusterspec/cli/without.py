@@ -15,16 +15,14 @@ if TYPE_CHECKING:
     from clusterspec.health.snapshot import Snapshot
     from clusterspec.reports.console import Style
 
-_MORE = """\
+_HELP_DETAILS = """\
 examples:
   clusterspec without topology.kubernetes.io/zone          each zone in turn
   clusterspec without kubernetes.io/hostname=worker-1      one node
 Simulates the scheduler and changes nothing. The result is red if a workload stays down or data has no copy elsewhere,
 and unknown if the objects do not show where a copy is stored."""
 _KINDS = ("Node", "Pod", "PersistentVolume", "PersistentVolumeClaim")
-_LIMITS = (
-    "dependents of stopped workloads are not traced; only Longhorn's storage replicas are located"
-)
+_LIMITS = "dependents of stopped workloads are not traced; only Longhorn's storage replicas are located"
 
 
 def add(commands: parsing.Commands) -> None:
@@ -35,7 +33,7 @@ def add(commands: parsing.Commands) -> None:
         "show which workloads stop and which data is lost if the nodes with a label fail",
         _without,
         *("--kubeconfig", "--context"),
-        more=_MORE,
+        more=_HELP_DETAILS,
     )
     parser.add_argument("label", metavar="LABEL[=VALUE]", help="the label of the nodes that fail")
     parser.add_argument(
@@ -46,104 +44,114 @@ def add(commands: parsing.Commands) -> None:
     )
 
 
-def _without(given: argparse.Namespace) -> Answer:
+def _without(args: argparse.Namespace) -> Answer:
     from clusterspec import health
     from clusterspec.health.nodes import failure_domains
     from clusterspec.reports import console
     from clusterspec.text import listed
 
-    snapshot = _snapshot(given)
-    label, has_value, value = str(given.label).partition("=")
+    snapshot = _load_snapshot(args)
+    label, has_value, value = str(args.label).partition("=")
     values = [*failure_domains.domains(snapshot, label)]
     if not values:
-        known = {key for node in snapshot.of("Node").values() for key in node["metadata"].get("labels") or ()}
-        raise Failure(f"no node has the label {label}{parsing.meant(label, known)}")
+        known_labels = {
+            key for node in snapshot.of("Node").values() for key in node["metadata"].get("labels") or ()
+        }
+        raise Failure(f"no node has the label {label}{parsing.meant(label, known_labels)}")
     if has_value and value not in values:
-        raise Failure(f"no node has {given.label}; the values are {listed(values)}")
+        raise Failure(f"no node has {args.label}; the values are {listed(values)}")
     try:
         losses = [
             failure_domains.loss(snapshot, label, value) for value in ([value] if has_value else values)
         ]
     except health.MALFORMED_OBJECT_ERRORS as error:
-        if not given.snapshot:
+        if not args.snapshot:
             raise
-        raise Failure(f"{given.snapshot} cannot be read: it contains a malformed Kubernetes object") from error
+        raise Failure(f"{args.snapshot} cannot be read: it contains a malformed Kubernetes object") from error
     style = console.Style.of(sys.stdout)
-    lines = console.joined([*(_lines(loss, style) for loss in losses), style.notes([_LIMITS])])
+    lines = console.joined([*(_format_loss(loss, style) for loss in losses), style.notes([_LIMITS])])
     is_red = any(
         loss.control_plane
         or loss.stopped
         or not all(stored.backup or stored.has_peers or stored.doubt for stored in loss.data)
         for loss in losses
     )
-    document = {"losses": [*map(_document, losses)], "remarks": [_LIMITS]}
+    document = {"losses": [*map(_serialize_loss, losses)], "remarks": [_LIMITS]}
     is_unknown = any(stored.doubt and not stored.has_peers for loss in losses for stored in loss.data)
     status = Status.RED if is_red else Status.UNKNOWN if is_unknown else Status.OK
     return Answer("\n".join(lines), document, status)
 
 
-def _snapshot(given: argparse.Namespace) -> Snapshot:
+def _load_snapshot(args: argparse.Namespace) -> Snapshot:
     from clusterspec import health
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
 
-    if given.snapshot and (given.kubeconfig or given.context):
+    if args.snapshot and (args.kubeconfig or args.context):
         raise Failure("--snapshot reads a file: leave out --kubeconfig and --context")
-    if given.snapshot:
+    if args.snapshot:
         try:
-            snapshot = health.load(parsing.recording(given.snapshot))
+            snapshot = health.load(parsing.recording(args.snapshot))
         except health.Unreadable as error:
-            raise Failure(f"{given.snapshot} cannot be read: {error}") from None
+            raise Failure(f"{args.snapshot} cannot be read: {error}") from None
     else:
-        access = kubeconfig.find(given.kubeconfig, given.context)
+        access = kubeconfig.find(args.kubeconfig, args.context)
         api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
         # Logs are read because only a backup's log shows that it skipped files.
         snapshot = health.take(api, secrets="none")
     # A file without PVCs does not need to contain PersistentVolumes.
-    needed = _KINDS if snapshot.of("PersistentVolumeClaim") or not snapshot.clock_inferred else _KINDS[:2]
+    required_kinds = (
+        _KINDS if snapshot.of("PersistentVolumeClaim") or not snapshot.clock_inferred else _KINDS[:2]
+    )
     if snapshot.incomplete:
         raise Failure(f"the snapshot is incomplete: {snapshot.incomplete}", Status.UNKNOWN)
     if snapshot.namespace:
         raise Failure(f"the snapshot has only the namespace {snapshot.namespace}", Status.UNKNOWN)
-    if unread := [kind for kind in needed if kind not in snapshot.complete]:
+    if unread := [kind for kind in required_kinds if kind not in snapshot.complete]:
         raise Failure(f"the objects of the kind {unread[0]} were not read", Status.UNKNOWN)
     return snapshot
 
 
-def _lines(loss: Loss, style: Style) -> Iterator[str]:
+def _format_loss(loss: Loss, style: Style) -> Iterator[str]:
     from clusterspec.text import listed
 
     yield from style.paragraph(f"without {loss.domain} ({listed([*loss.nodes])}):", "bold", "")
-    effects = [*_effects(loss)]
-    for word, what in effects:
-        yield from style.paragraph(what, "" if word == "moves" else "red", f"  {word:<7}", " " * 9)
+    effects = [*_describe_effects(loss)]
+    for effect, description in effects:
+        yield from style.paragraph(description, "" if effect == "moves" else "red", f"  {effect:<7}", " " * 9)
     if not effects:
         yield from style.paragraph("nothing stops, and no data is gone", "green")
 
 
-def _effects(loss: Loss) -> Iterator[tuple[str, str]]:
+def _describe_effects(loss: Loss) -> Iterator[tuple[str, str]]:
     from clusterspec.text import listed
 
     if loss.control_plane:
         yield "stops", f"the control plane, so no pod moves: {loss.control_plane}"
-    yield from (("stops", f"{workload}: {why}") for workload, why in loss.stopped.items())
+    yield from (("stops", f"{workload}: {reason}") for workload, reason in loss.stopped.items())
     for stored in loss.data:
-        copy = f"its last backup is from {stored.backup}" if stored.backup else "it has no backup elsewhere"
+        backup_status = (
+            f"its last backup is from {stored.backup}" if stored.backup else "it has no backup elsewhere"
+        )
         if stored.doubt:
-            copy = f"{copy}, but {stored.doubt}" if stored.backup else f"no backup is known: {stored.doubt}"
+            backup_status = (
+                f"{backup_status}, but {stored.doubt}"
+                if stored.backup
+                else f"no backup is known: {stored.doubt}"
+            )
         peers = "; other pods of its StatefulSet keep theirs" if stored.has_peers else ""
-        yield "gone", f"{stored.ref}: {copy}{peers}"
+        yield "gone", f"{stored.ref}: {backup_status}{peers}"
     if loss.moved:
         yield "moves", listed([*map(str, loss.moved)])
 
 
-def _document(loss: Loss) -> dict[str, object]:
+def _serialize_loss(loss: Loss) -> dict[str, object]:
     return {
         "domain": loss.domain,
         "nodes": loss.nodes,
         "control_plane": loss.control_plane or None,
-        "stopped": [{"object": str(workload), "why": why} for workload, why in loss.stopped.items()],
+        "stopped": [{"object": str(workload), "why": reason} for workload, reason in loss.stopped.items()],
         "moved": [*map(str, loss.moved)],
         "data": [
             {

@@ -42,47 +42,47 @@ class _Declaration:
 
 
 @cache
-def _in_package(package: str) -> tuple[_Declaration, ...]:
-    found: list[_Declaration] = []
+def _scan_package(package: str) -> tuple[_Declaration, ...]:
+    declarations: list[_Declaration] = []
     for folder, folders, files in os.walk(paths.PACKAGE / package):
         folders[:] = sorted(name for name in folders if Path(folder, name, "__init__.py").is_file())
         for file in (Path(folder, name) for name in sorted(files) if name.endswith(".py")):
             if b" = Rule(" in (source := file.read_bytes()):
                 module = ".".join(file.relative_to(paths.PACKAGE.parent).with_suffix("").parts)
                 matches = _DECLARATION.finditer(source.decode())
-                found += (_Declaration(module, match[1], match[2], match[0]) for match in matches)
-    return tuple(found)
+                declarations += (_Declaration(module, match[1], match[2], match[0]) for match in matches)
+    return tuple(declarations)
 
 
-def _declarations(packages: Iterable[str] = PACKAGES) -> Iterator[_Declaration]:
-    return (declaration for package in packages for declaration in _in_package(package))
+def _iter_declarations(packages: Iterable[str] = PACKAGES) -> Iterator[_Declaration]:
+    return (declaration for package in packages for declaration in _scan_package(package))
 
 
 def reasons() -> list[str]:
     """Return the reason of every rule, without importing any rule's module."""
-    return [declaration.reason for declaration in _declarations()]
+    return [declaration.reason for declaration in _iter_declarations()]
 
 
 @cache
 def all_rules() -> Mapping[str, Rule]:
     """Return all rules, keyed by reason. Raises ValueError if two rules share a reason."""
-    first: dict[str, _Declaration] = {}
-    for declaration in _declarations():
-        if (other := first.setdefault(declaration.reason, declaration)) is not declaration:
+    by_reason: dict[str, _Declaration] = {}
+    for declaration in _iter_declarations():
+        if (other := by_reason.setdefault(declaration.reason, declaration)) is not declaration:
             raise ValueError(f"{other.module} and {declaration.module} both declare {declaration.reason}")
-    return {reason: declaration.rule() for reason, declaration in first.items()}
+    return {reason: declaration.rule() for reason, declaration in by_reason.items()}
 
 
 @cache
 def about_objects() -> Mapping[str, Rule]:
     """Return the rules that need only a snapshot, keyed by reason."""
-    return {declaration.reason: declaration.rule() for declaration in _declarations(OF_OBJECTS)}
+    return {declaration.reason: declaration.rule() for declaration in _iter_declarations(OF_OBJECTS)}
 
 
 def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
     """Group the rules by package. The title is the package docstring up to the first colon or full stop."""
     topics: dict[str, tuple[Rule, ...]] = {}
-    for declaration in _declarations(packages):
+    for declaration in _iter_declarations(packages):
         folder = importlib.import_module(declaration.module.rpartition(".")[0])
         title = _TITLE.split(folder.__doc__ or folder.__name__)[0]
         topics[title] = (*topics.get(title, ()), declaration.rule())
@@ -92,11 +92,11 @@ def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
 @cache
 def rule_of(reason: str) -> Rule | None:
     """Return the rule with this reason, or else a snapshot rule that lists it in ``own_reasons``."""
-    for declaration in _declarations():
+    for declaration in _iter_declarations():
         if declaration.reason == reason:
             return declaration.rule()
-    naming = (declaration.rule() for declaration in _naming(reason, OF_OBJECTS))
-    return next((rule for rule in naming if reason in rule.own_reasons), None)
+    candidates = (declaration.rule() for declaration in _find_mentions(reason, OF_OBJECTS))
+    return next((rule for rule in candidates if reason in rule.own_reasons), None)
 
 
 def rule_of_slug(slug: str) -> Rule | None:
@@ -120,18 +120,20 @@ def list_repository_checks() -> list[str]:
 
 def former_reasons(reason: str) -> tuple[str, ...]:
     """Return the names that earlier releases used for a reason."""
-    renamed = (declaration for declaration in _declarations() if "former_reasons" in declaration.source)
-    return next((found.rule().former_reasons for found in renamed if found.reason == reason), ())
+    renamed = (declaration for declaration in _iter_declarations() if "former_reasons" in declaration.source)
+    return next((candidate.rule().former_reasons for candidate in renamed if candidate.reason == reason), ())
 
 
 def called(word: str) -> list[Rule]:
     """Return the rules that report or used to report a reason, ignoring case. An exact name comes first."""
     word = word.lower()
-    rules = (declaration.rule() for declaration in _naming(word, PACKAGES))
-    named = (rule for rule in rules if word in map(str.lower, rule.names))
-    return sorted(named, key=lambda rule: rule.reason.lower() != word)
+    rules = (declaration.rule() for declaration in _find_mentions(word, PACKAGES))
+    matches = (rule for rule in rules if word in map(str.lower, rule.names))
+    return sorted(matches, key=lambda rule: rule.reason.lower() != word)
 
 
-def _naming(word: str, packages: Iterable[str]) -> Iterator[_Declaration]:
+def _find_mentions(word: str, packages: Iterable[str]) -> Iterator[_Declaration]:
     literal = f'"{word.lower()}"'
-    return (declaration for declaration in _declarations(packages) if literal in declaration.source.lower())
+    return (
+        declaration for declaration in _iter_declarations(packages) if literal in declaration.source.lower()
+    )

@@ -9,14 +9,14 @@ from clusterspec.findings.finding import Finding
 
 def distinct(findings: Iterable[Finding]) -> list[Finding]:
     """Remove findings whose text duplicates an earlier one."""
-    return list({_words(finding): finding for finding in findings}.values())
+    return list({_make_text_key(finding): finding for finding in findings}.values())
 
 
 def in_order(findings: Iterable[Finding]) -> list[Finding]:
     """Sort findings by object, reason and message."""
-    return sorted(findings, key=_words)
+    return sorted(findings, key=_make_text_key)
 
 
-def _words(finding: Finding) -> tuple[str, ...]:
-    said = (finding.object, finding.reason, finding.message, finding.remediation, *finding.evidence)
-    return (*map(str, said), finding.level, finding.since)
+def _make_text_key(finding: Finding) -> tuple[str, ...]:
+    texts = (finding.object, finding.reason, finding.message, finding.remediation, *finding.evidence)
+    return (*map(str, texts), finding.level, finding.since)

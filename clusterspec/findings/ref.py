@@ -58,8 +58,8 @@ class Ref(str):  # noqa: SLOT000 - dataclass makes them
 
     def __new__(cls, kind: str, namespace: str, name: str) -> Self:
         """Make the string from the fields."""
-        place = f"{namespace}/{name}" if namespace else name
-        ref = str.__new__(cls, f"{kind} {place}" if place else kind)
+        qualified_name = f"{namespace}/{name}" if namespace else name
+        ref = str.__new__(cls, f"{kind} {qualified_name}" if qualified_name else kind)
         object.__setattr__(ref, "kind", kind)
         object.__setattr__(ref, "namespace", namespace)
         object.__setattr__(ref, "name", name)
@@ -78,9 +78,9 @@ class Ref(str):  # noqa: SLOT000 - dataclass makes them
     @classmethod
     def read(cls, text: str) -> Ref:
         """Parse a reference from a stored file or a user's program. Any text is accepted."""
-        kind, _, place = text.partition(" ")
-        namespaced = _NAMESPACED.fullmatch(place)
-        return cls(kind, namespaced[1], namespaced[2]) if namespaced else cls(kind, "", place)
+        kind, _, qualified_name = text.partition(" ")
+        namespaced = _NAMESPACED.fullmatch(qualified_name)
+        return cls(kind, namespaced[1], namespaced[2]) if namespaced else cls(kind, "", qualified_name)
 
     @classmethod
     def parse(cls, text: str) -> Ref:

@@ -33,46 +33,44 @@ def main(
     provide: Callable[[Inventory, Options], Provider] = provider_for,
 ) -> int:
     """Run one command; return its exit status. root: the checkout whose specification runs."""
-    given = _arguments(root, arguments)
+    args = _arguments(root, arguments)
     command.prepare()
     try:
-        described = load(given.inventory)
-        inventory = with_fixed_context(described)
+        original_inventory = load(args.inventory)
+        inventory = with_fixed_context(original_inventory)
         refuse_outside_its_lab(inventory)
         provider = provide(inventory, Options())
     except Problem as problem:
         print(f"error: {problem}", file=sys.stderr)
         return Outcome.UNKNOWN
-    order = Order(
+    config = Order(
         inventory=inventory,
-        file=given.inventory.absolute(),
-        tier=given.tier,
-        out=given.run_dir.absolute(),
+        file=args.inventory.absolute(),
+        tier=args.tier,
+        out=args.run_dir.absolute(),
         root=root,
         provider=provider,
-        confirmed=given.confirm_target,
-        shard=given.shard,
-        implicit_context=not described.names_cluster,
+        confirmed=args.confirm_target,
+        shard=args.shard,
+        implicit_context=not original_inventory.names_cluster,
     )
-    if not given.test_channels:
-        ignoring.make(order.out)
+    if not args.test_channels:
+        ignoring.make(config.out)
     with trust_ca(inventory.cluster.ca_file):
-        if given.gate:
-            return gate.run(own_pins.used(order, making=False), given.gate).status
-        return command.run(order, test=given.test_channels, first=given.first_heartbeat).status
+        if args.gate:
+            return gate.run(own_pins.used(config, making=False), args.gate).status
+        return command.run(config, test=args.test_channels, first=args.first_heartbeat).status
 
 
 def _arguments(root: Path, arguments: list[str] | None) -> argparse.Namespace:
     """Parse the command line, and select this process's inventory, shard and run folder by its index."""
     parser = _parser(root)
-    given = parser.parse_args(arguments)
+    args = parser.parse_args(arguments)
     try:
-        given.inventory, given.shard, given.run_dir = command.chosen(
-            given.inventory, given.shard, given.run_dir
-        )
-    except ValueError as wrong:
-        parser.error(str(wrong))
-    return given
+        args.inventory, args.shard, args.run_dir = command.chosen(args.inventory, args.shard, args.run_dir)
+    except ValueError as error:
+        parser.error(str(error))
+    return args
 
 
 def _parser(root: Path) -> argparse.ArgumentParser:

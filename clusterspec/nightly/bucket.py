@@ -25,71 +25,79 @@ from clusterspec.reports import history, publish, store
 _OTHER_REGION = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})
 
 
-def copied(order: Order, run_id: str) -> Iterator[str]:
+def copied(config: Order, run_id: str) -> Iterator[str]:
     """Upload a run's reports under the cluster's name. Yield an error message if that fails."""
-    cluster, bucket = order.inventory.cluster.name, order.inventory.nightly.bucket
+    cluster, bucket = config.inventory.cluster.name, config.inventory.nightly.bucket
     if bucket is None:
         return
-    folder = store.run_folder(order.out, run_id)
+    folder = store.run_folder(config.out, run_id)
     # Missing reports were already flagged by the publication check.
-    found = {name: (folder / name).read_bytes() for name in publish.DOCUMENTS if (folder / name).is_file()}
-    places = ("",) if _repeats(order, run_id) else (f"runs/{run_id}/", "")
-    objects = {f"{cluster}/{place}{name}": content for place in places for name, content in found.items()}
-    yield from tried("bucket", lambda: _write(order, bucket, objects))
+    documents = {
+        name: (folder / name).read_bytes() for name in publish.DOCUMENTS if (folder / name).is_file()
+    }
+    prefixes = ("",) if _is_repeat(config, run_id) else (f"runs/{run_id}/", "")
+    objects = {
+        f"{cluster}/{prefix}{name}": content for prefix in prefixes for name, content in documents.items()
+    }
+    yield from tried("bucket", lambda: _upload_objects(config, bucket, objects))
 
 
-def _repeats(order: Order, run_id: str) -> bool:
+def _is_repeat(config: Order, run_id: str) -> bool:
     """Whether a run repeats the same day's previous result. Buckets are never pruned, so repeats add up."""
-    place = order.inventory.cluster.name, order.file.stem
-    match history.consult(order.out, lambda index: index.runs(*place, limit=2)):
+    target = config.inventory.cluster.name, config.file.stem
+    match history.consult(config.out, lambda index: index.runs(*target, limit=2)):
         case [last, before] if last.id == run_id and store.day(before.id) == store.day(run_id):
             return (last.verdicts, last.findings) == (before.verdicts, before.findings)
         case _:
             return False
 
 
-def test(order: Order, bucket: Bucket) -> None:
+def test(config: Order, bucket: Bucket) -> None:
     """Upload a test object. Raises ``NotDelivered`` or ``Problem``."""
-    _write(order, bucket, {f"{order.inventory.cluster.name}/test.txt": b"A test of clusterspec.\n"})
+    _upload_objects(
+        config, bucket, {f"{config.inventory.cluster.name}/test.txt": b"A test of clusterspec.\n"}
+    )
 
 
-def _write(order: Order, bucket: Bucket, objects: Mapping[str, bytes]) -> None:
+def _upload_objects(config: Order, bucket: Bucket, objects: Mapping[str, bytes]) -> None:
     address = urlsplit(bucket.url)
     if address.path.strip("/") not in {"", bucket.name}:
         raise NotDelivered("nightly.bucket.url has a path, which the address of an S3 server cannot have")
-    keys = [order.key(name).reveal().strip() for name in (bucket.access_key, bucket.secret_key)]
-    with _pool(bucket.url) as pool:
+    keys = [config.key(name).reveal().strip() for name in (bucket.access_key, bucket.secret_key)]
+    with _create_pool(bucket.url) as pool:
         client = Minio(
             address.netloc, *keys, secure=address.scheme == "https", region=bucket.region, http_client=pool
         )
         for name, content in objects.items():
-            bounded(partial(_put, client, bucket, name, content))
+            bounded(partial(_put_object, client, bucket, name, content))
 
 
-def _pool(url: str) -> urllib3.PoolManager:
+def _create_pool(url: str) -> urllib3.PoolManager:
     """Create a connection pool with the same CA bundle, proxy and retries as the other channels."""
-    trusted = authorities()
+    ca_bundle = authorities()
     settings: dict[str, Any] = {
         "timeout": SECONDS,
         "retries": AGAIN,
-        "ca_cert_dir" if Path(trusted).is_dir() else "ca_certs": trusted,
+        "ca_cert_dir" if Path(ca_bundle).is_dir() else "ca_certs": ca_bundle,
     }
     if proxy := select_proxy(url, get_environ_proxies(url)):
         return HTTPAdapter().proxy_manager_for(proxy if "://" in proxy else f"http://{proxy}", **settings)
     return urllib3.PoolManager(**settings)
 
 
-def _put(client: Minio, bucket: Bucket, name: str, content: bytes) -> None:
-    kind = mimetypes.guess_type(name)[0] or "application/octet-stream"
+def _put_object(client: Minio, bucket: Bucket, name: str, content: bytes) -> None:
+    content_type = mimetypes.guess_type(name)[0] or "application/octet-stream"
     try:
-        stored = client.put_object(bucket.name, name, BytesIO(content), len(content), content_type=kind)
-    except S3Error as refused:
+        stored = client.put_object(
+            bucket.name, name, BytesIO(content), len(content), content_type=content_type
+        )
+    except S3Error as s3_error:
         hint = (
             f": the bucket may be in another region than {bucket.region}"
-            if refused.code in _OTHER_REGION
+            if s3_error.code in _OTHER_REGION
             else ""
         )
-        raise NotDelivered(f"the response is {refused.code}{hint}") from None
+        raise NotDelivered(f"the response is {s3_error.code}{hint}") from None
     except (MinioException, ParseError):
         raise NotDelivered("the server returned an error that is not in S3 format") from None
     except urllib3.exceptions.HTTPError as error:

@@ -25,7 +25,7 @@ _ISSUE = "issue"
 
 
 @dataclass
-class _Books:
+class _Reporter:
     """Sends a run's messages and keeps the nightly state file and metrics up to date.
 
     ``unread`` holds the errors from reading the state file. If there are any, the file must not be overwritten.
@@ -36,176 +36,205 @@ class _Books:
     unread: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, order: Order) -> _Books:
-        found = [Memory()]
-        unread = tuple(tried("memory", lambda: found.append(memory.read(order.memory))))
-        channels = [name for name in _CHANNELS if getattr(order.inventory.nightly, name)]
-        return cls(order, found[-1].of_channels(channels), unread)
+    def of(cls, config: Order) -> _Reporter:
+        states = [Memory()]
+        unread = tuple(tried("memory", lambda: states.append(memory.read(config.memory))))
+        channels = [name for name in _CHANNELS if getattr(config.inventory.nightly, name)]
+        return cls(config, states[-1].of_channels(channels), unread)
 
-    def saved(self, night: Night | None, due: float = 0.0) -> Iterator[str]:
+    def saved(self, nightly_run: Night | None, due: float = 0.0) -> Iterator[str]:
         """Write the metrics and the state file, and yield any errors. ``due`` is the running run's deadline."""
-        order, settings = self.order, self.order.inventory.nightly
+        config, settings = self.order, self.order.inventory.nightly
         if folder := settings.metrics:
-            place = (folder, order.inventory.cluster.name, order.tier)
+            destination = (folder, config.inventory.cluster.name, config.tier)
             yield from tried(
-                "metrics", lambda: metrics.write(*place, self.known, settings.budgets, night, due)
+                "metrics", lambda: metrics.write(*destination, self.known, settings.budgets, nightly_run, due)
             )
-        yield from self.unread or tried("memory", lambda: memory.write(order.memory, self.known))
+        yield from self.unread or tried("memory", lambda: memory.write(config.memory, self.known))
 
-    def sent(self, channel: str, night: Night, send: Callable[[], object]) -> list[str]:
+    def sent(self, channel: str, nightly_run: Night, send: Callable[[], object]) -> list[str]:
         """Send through a channel, record the delivery in the state, and return any errors."""
         problems = [*tried(channel, send)]
-        known = self.known
-        self.known = known.with_failure(channel) if problems else known.with_delivery(channel, night.finished)
+        state = self.known
+        self.known = (
+            state.with_failure(channel) if problems else state.with_delivery(channel, nightly_run.finished)
+        )
         return problems
 
-    def notify(self, name: str, night: Night) -> None:
+    def notify(self, name: str, nightly_run: Night) -> None:
         """Notify each address that has not yet received this outcome, these findings or the pins reminder.
 
         Raises ``NotDelivered`` or ``Problem``.
         """
-        addresses, word = notifications.listed(self.order.key(name)), night.outcome.word
-        told = {address.fingerprint: self.known.last_told(address.fingerprint) for address in addresses}
-        unheard = {reader: self._news(reader, night) for reader in told}
+        addresses, outcome = notifications.listed(self.order.key(name)), nightly_run.outcome.word
+        last_outcomes = {
+            address.fingerprint: self.known.last_told(address.fingerprint) for address in addresses
+        }
+        changes = {recipient: self._compare_findings(recipient, nightly_run) for recipient in last_outcomes}
         due: dict[Compared[Seen], list[Secret]] = {}
         for address in addresses:
-            found = unheard[address.fingerprint]
-            if told[address.fingerprint] != word:
+            findings = changes[address.fingerprint]
+            if last_outcomes[address.fingerprint] != outcome:
                 due.setdefault(Compared[Seen](), []).append(address)
-            elif found.new or found.mended:
-                due.setdefault(found, []).append(address)
-            elif night.to_pin and night.to_pin != self.known.to_pin:
+            elif findings.new or findings.mended:
+                due.setdefault(findings, []).append(address)
+            elif nightly_run.to_pin and nightly_run.to_pin != self.known.to_pin:
                 due.setdefault(Compared[Seen](), []).append(address)
         failed: dict[Secret, str] = {}
-        for found, readers in due.items():
-            failed |= notifications.announce(readers, news.told(night, found))
-        waiting = {address.fingerprint for address in failed}
-        kept = {
-            reader: found for reader, found in self.known.findings.items() if reader in {*waiting, _ISSUE}
+        for findings, recipients in due.items():
+            failed |= notifications.announce(recipients, news.told(nightly_run, findings))
+        undelivered = {address.fingerprint for address in failed}
+        kept_findings = {
+            recipient: findings
+            for recipient, findings in self.known.findings.items()
+            if recipient in {*undelivered, _ISSUE}
         }
         self.known = replace(
             self.known,
-            told={reader: before if reader in waiting else word for reader, before in told.items()},
-            announced=self.known.announced if failed else word,
-            to_pin=self.known.to_pin if failed or not night.run_id else night.to_pin,
-            findings=kept
-            | {reader: news.still_open(unheard[reader]) for reader in told if reader not in waiting},
+            told={
+                recipient: before if recipient in undelivered else outcome
+                for recipient, before in last_outcomes.items()
+            },
+            announced=self.known.announced if failed else outcome,
+            to_pin=self.known.to_pin if failed or not nightly_run.run_id else nightly_run.to_pin,
+            findings=kept_findings
+            | {
+                recipient: news.still_open(changes[recipient])
+                for recipient in last_outcomes
+                if recipient not in undelivered
+            },
         )
         notifications.raise_for(failed)
 
-    def track(self, tracker: Issues, night: Night) -> None:
+    def track(self, tracker: Issues, nightly_run: Night) -> None:
         """Open, comment on or close the issue. Raises ``NotDelivered`` or ``Problem``."""
-        found = self._news(_ISSUE, night)
-        comment = news.told(night, found) if found.new or found.mended else None
-        issues.update(tracker, self.order.key(tracker.credential), night, comment)
-        if night.outcome in {Outcome.RED, Outcome.GREEN}:
-            self.known = replace(self.known, findings={**self.known.findings, _ISSUE: news.still_open(found)})
+        changes = self._compare_findings(_ISSUE, nightly_run)
+        comment = news.told(nightly_run, changes) if changes.new or changes.mended else None
+        issues.update(tracker, self.order.key(tracker.credential), nightly_run, comment)
+        if nightly_run.outcome in {Outcome.RED, Outcome.GREEN}:
+            self.known = replace(
+                self.known, findings={**self.known.findings, _ISSUE: news.still_open(changes)}
+            )
 
-    def _news(self, reader: str, night: Night) -> Compared[Seen]:
+    def _compare_findings(self, recipient: str, nightly_run: Night) -> Compared[Seen]:
         """Compare the findings with those that a recipient already received.
 
         State files from earlier releases list no findings, so their recipients are assumed to know the current ones.
         """
-        return news.since(self.known.findings.get(reader, night.findings), night)
+        return news.since(self.known.findings.get(recipient, nightly_run.findings), nightly_run)
 
 
-def begin(order: Order, started: float | None = None) -> Iterator[str]:
+def begin(config: Order, started: float | None = None) -> Iterator[str]:
     """Report that a nightly run has started. Yield an error message for each channel that fails.
 
     ``started`` is the Unix start time, by default now. It must equal `Night.started`, because Healthchecks matches
     the end of a run to its start.
     """
-    books, settings = _Books.of(order), order.inventory.nightly
+    reporter, settings = _Reporter.of(config), config.inventory.nightly
     now = time.time() if started is None else started
-    books.known = books.known.begun(now)
-    yield from books.saved(None, now + settings.deadline + session.GRACE)
-    if beat := settings.heartbeat:
-        yield from tried("heartbeat", lambda: heartbeat.begin(beat, order.key(beat.credential), now))
+    reporter.known = reporter.known.begun(now)
+    yield from reporter.saved(None, now + settings.deadline + session.GRACE)
+    if monitor := settings.heartbeat:
+        yield from tried("heartbeat", lambda: heartbeat.begin(monitor, config.key(monitor.credential), now))
 
 
-def end(order: Order, night: Night) -> Iterator[str]:
+def end(config: Order, nightly_run: Night) -> Iterator[str]:
     """Report the outcome of a nightly run. Yield an error message for each channel that fails.
 
     A run in a maintenance window is only recorded, and its heartbeat repeats the previous state.
     """
-    books, settings = _Books.of(order), order.inventory.nightly
-    before = books.known
-    books.known = before.after(night)
-    problems = [*books.saved(night)]
+    reporter, settings = _Reporter.of(config), config.inventory.nightly
+    previous_state = reporter.known
+    reporter.known = previous_state.after(nightly_run)
+    problems = [*reporter.saved(nightly_run)]
     senders: dict[str, Callable[[], object]] = {}
     if name := settings.notifications:
-        senders["notifications"] = lambda: books.notify(name, night)
+        senders["notifications"] = lambda: reporter.notify(name, nightly_run)
     if tracker := settings.issues:
-        senders["issues"] = lambda: books.track(tracker, night)
+        senders["issues"] = lambda: reporter.track(tracker, nightly_run)
     for channel, send in senders.items():
-        if not night.maintenance:
-            problems += books.sent(channel, night, send)
-        elif before.delivered.get(channel, before.finished) >= before.finished:
-            books.known = books.known.with_delivery(channel, night.finished)
-    if beat := settings.heartbeat:
-        others = tuple(problems)
-        well = not (before.alarmed or others) if night.maintenance else heartbeat.is_well(night, others)
-        books.known = replace(books.known, alarmed=not well)
-        problems += books.sent(
+        if not nightly_run.maintenance:
+            problems += reporter.sent(channel, nightly_run, send)
+        elif previous_state.delivered.get(channel, previous_state.finished) >= previous_state.finished:
+            reporter.known = reporter.known.with_delivery(channel, nightly_run.finished)
+    if monitor := settings.heartbeat:
+        channel_errors = tuple(problems)
+        is_success = (
+            not (previous_state.alarmed or channel_errors)
+            if nightly_run.maintenance
+            else heartbeat.is_well(nightly_run, channel_errors)
+        )
+        reporter.known = replace(reporter.known, alarmed=not is_success)
+        problems += reporter.sent(
             "heartbeat",
-            night,
-            lambda: heartbeat.end(beat, order.key(beat.credential), night, others, well=well),
+            nightly_run,
+            lambda: heartbeat.end(
+                monitor, config.key(monitor.credential), nightly_run, channel_errors, well=is_success
+            ),
         )
-    yield from dict.fromkeys([*problems, *books.saved(night)])
+    yield from dict.fromkeys([*problems, *reporter.saved(nightly_run)])
 
 
-def test(order: Order) -> Mapping[str, str]:
+def test(config: Order) -> Mapping[str, str]:
     """Send a test message through every channel, and return each channel's result."""
-    found = _tested(order)
-    if beat := order.inventory.nightly.heartbeat:
-        found["heartbeat"] = (
+    results = _test_channels(config)
+    if monitor := config.inventory.nightly.heartbeat:
+        results["heartbeat"] = (
             "not tried: Gatus counts every message as a result"
-            if beat.kind == "gatus"
-            else _result("heartbeat", lambda: heartbeat.test(beat, order.key(beat.credential)))
+            if monitor.kind == "gatus"
+            else _try_channel("heartbeat", lambda: heartbeat.test(monitor, config.key(monitor.credential)))
         )
-    return found
+    return results
 
 
-def first_heartbeat(order: Order) -> Mapping[str, str]:
+def first_heartbeat(config: Order) -> Mapping[str, str]:
     """Test every channel and, if all work, start the timers of the heartbeat monitor and the alerts.
 
     Return each channel's result. An alarm raised by an earlier run is not cleared.
     """
-    settings, found = order.inventory.nightly, _tested(order)
-    folders = {"metrics": settings.metrics, "pages": settings.pages, "saved runs": order.out}
-    found |= {name: _result(name, partial(_write_to, each)) for name, each in folders.items() if each}
-    beat = settings.heartbeat
+    settings, results = config.inventory.nightly, _test_channels(config)
+    folders = {"metrics": settings.metrics, "pages": settings.pages, "saved runs": config.out}
+    results |= {
+        name: _try_channel(name, partial(_check_writable, folder))
+        for name, folder in folders.items()
+        if folder
+    }
+    monitor = settings.heartbeat
     if not settings.channels:
-        return {**found, "heartbeat": "The heartbeat failed: the inventory has no [nightly.heartbeat]."}
-    if set(found.values()) != {WORKS}:
-        return {**found, "heartbeat": "not sent"} if beat else found
-    books, said = _Books.of(order), f"Nightly runs of {order.inventory.cluster.name} are installed."
-    well = not books.known.alarmed
-    if beat:
-        found["heartbeat"] = _result(
-            "heartbeat", lambda: heartbeat.arm(beat, order.key(beat.credential), said, well=well)
+        return {**results, "heartbeat": "The heartbeat failed: the inventory has no [nightly.heartbeat]."}
+    if set(results.values()) != {WORKS}:
+        return {**results, "heartbeat": "not sent"} if monitor else results
+    reporter, message = (
+        _Reporter.of(config),
+        f"Nightly runs of {config.inventory.cluster.name} are installed.",
+    )
+    is_success = not reporter.known.alarmed
+    if monitor:
+        results["heartbeat"] = _try_channel(
+            "heartbeat",
+            lambda: heartbeat.arm(monitor, config.key(monitor.credential), message, well=is_success),
         )
-    if set(found.values()) == {WORKS} and not books.known.finished:
-        books.known = books.known.begun(time.time())
-        found["saved runs"] = next(books.saved(None), WORKS)
-    return found
+    if set(results.values()) == {WORKS} and not reporter.known.finished:
+        reporter.known = reporter.known.begun(time.time())
+        results["saved runs"] = next(reporter.saved(None), WORKS)
+    return results
 
 
-def _tested(order: Order) -> dict[str, str]:
-    settings, tests = order.inventory.nightly, dict[str, Callable[[], object]]()
+def _test_channels(config: Order) -> dict[str, str]:
+    settings, tests = config.inventory.nightly, dict[str, Callable[[], object]]()
     if name := settings.notifications:
-        title = f"Test message from the nightly runs of {order.inventory.cluster.name}"
-        tests["notifications"] = lambda: notifications.send(order.key(name), title, "Nothing is wrong.")
+        title = f"Test message from the nightly runs of {config.inventory.cluster.name}"
+        tests["notifications"] = lambda: notifications.send(config.key(name), title, "Nothing is wrong.")
     if tracker := settings.issues:
-        tests["issues"] = lambda: issues.test(tracker, order.key(tracker.credential))
-    if place := settings.bucket:
-        tests["bucket"] = lambda: bucket.test(order, place)
-    return {channel: _result(channel, send) for channel, send in tests.items()}
+        tests["issues"] = lambda: issues.test(tracker, config.key(tracker.credential))
+    if bucket_config := settings.bucket:
+        tests["bucket"] = lambda: bucket.test(config, bucket_config)
+    return {channel: _try_channel(channel, send) for channel, send in tests.items()}
 
 
-def _result(channel: str, send: Callable[[], object]) -> str:
+def _try_channel(channel: str, send: Callable[[], object]) -> str:
     return next(tried(channel, send), WORKS)
 
 
-def _write_to(folder: Path) -> None:
+def _check_writable(folder: Path) -> None:
     tempfile.TemporaryFile(dir=folder).close()

@@ -36,35 +36,35 @@ class Result:
 
 def shard(written: str) -> Shard:
     """Parse a shard in the form I/N@NIGHT. Raises ValueError."""
-    found = re.fullmatch(r"(\d{1,4})/(\d{1,4})@([\w-]{1,200})", written)
-    if found is None or not int(found[2]):
+    match = re.fullmatch(r"(\d{1,4})/(\d{1,4})@([\w-]{1,200})", written)
+    if match is None or not int(match[2]):
         raise ValueError(f"--shard: {written} is not I/N@NIGHT, such as 1/3@monday")
-    return Shard(int(found[1]), int(found[2]), found[3])
+    return Shard(int(match[1]), int(match[2]), match[3])
 
 
 def chosen(files: Sequence[Path], index: Shard | None, out: Path) -> tuple[Path, Shard | None, Path]:
     """Select this process's inventory, shard and run folder by its shard index. Raises ValueError."""
-    which, own = 0, index
+    file_index, own_shard = 0, index
     if index:
-        which, number = divmod(index.number, index.of + 1)
-        own = replace(index, number=number)
-        if which >= len(files):
+        file_index, number = divmod(index.number, index.of + 1)
+        own_shard = replace(index, number=number)
+        if file_index >= len(files):
             raise ValueError(
                 f"--shard: the last index is {len(files) * (index.of + 1) - 1}, not {index.number}"
             )
     elif len(files) > 1:
         raise ValueError("--inventory: several need --shard, whose index chooses one")
-    if len({each.stem for each in files}) < len(files):
+    if len({file.stem for file in files}) < len(files):
         raise ValueError("--inventory: two files have the same name, and would share their saved runs")
-    return files[which], own, out / files[which].stem if len(files) > 1 else out
+    return files[file_index], own_shard, out / files[file_index].stem if len(files) > 1 else out
 
 
 def prepare() -> None:
     """Set up signals, credentials and tools for a nightly run, before the inventory is loaded."""
     signal.signal(signal.SIGTERM, _interrupt)
     if files := os.environ.get("KUBECONFIG"):  # pytest runs in another folder
-        listed = (Path(each).expanduser().absolute() for each in files.split(os.pathsep) if each)
-        os.environ["KUBECONFIG"] = os.pathsep.join(map(str, listed))
+        absolute_paths = (Path(file).expanduser().absolute() for file in files.split(os.pathsep) if file)
+        os.environ["KUBECONFIG"] = os.pathsep.join(map(str, absolute_paths))
     take_credentials()
     find_own_tools()
 
@@ -89,19 +89,19 @@ def take_credentials() -> None:
             print(f"problem: The credential {name} cannot be read as text.", file=sys.stderr)
 
 
-def run(order: Order, *, test: bool = False, first: bool = False) -> Result:
+def run(config: Order, *, test: bool = False, first: bool = False) -> Result:
     """Execute a nightly run or a shard, or only test the channels or send the first heartbeat."""
-    order = own_pins.used(order)
+    config = own_pins.used(config)
 
-    def chosen_work() -> Result:
+    def dispatch() -> Result:
         if test or first:
-            return _first_heartbeat(order) if first else _channels(channels.test(order))
-        if order.shard and order.shard.number:
-            return _shard(order, order.shard)
-        with order.alone():
-            return _night(order)
+            return _send_first_heartbeat(config) if first else _report_channels(channels.test(config))
+        if config.shard and config.shard.number:
+            return _run_shard(config, config.shard)
+        with config.alone():
+            return _run_nightly(config)
 
-    return guarded(chosen_work)
+    return guarded(dispatch)
 
 
 def guarded(work: Callable[[], Result]) -> Result:
@@ -109,58 +109,67 @@ def guarded(work: Callable[[], Result]) -> Result:
     try:
         return work()
     except Refused as refused:
-        return _failed("refused", refused, Outcome.REFUSED)
+        return _report_error("refused", refused, Outcome.REFUSED)
     except (Problem, OSError) as problem:
-        return _failed("error", problem, Outcome.UNKNOWN)
+        return _report_error("error", problem, Outcome.UNKNOWN)
     except KeyboardInterrupt:
-        return _failed("interrupted", "there is no outcome", INTERRUPTED)
+        return _report_error("interrupted", "there is no outcome", INTERRUPTED)
 
 
-def _failed(word: str, why: object, status: int) -> Result:
-    print(f"{word}: {why}", file=sys.stderr)
-    return Result(status, {"error": str(why)})
+def _report_error(label: str, reason: object, status: int) -> Result:
+    print(f"{label}: {reason}", file=sys.stderr)
+    return Result(status, {"error": str(reason)})
 
 
-def _shard(order: Order, own: Shard) -> Result:
-    found = shards.run(order, own)
-    print(f"{own} is {found.outcome.word}", *map(text.clean, found.reasons), sep="\n- ")
-    return Result(found.outcome, {"outcome": found.outcome.word, "reasons": found.reasons})
+def _run_shard(config: Order, own_shard: Shard) -> Result:
+    evaluation = shards.run(config, own_shard)
+    print(f"{own_shard} is {evaluation.outcome.word}", *map(text.clean, evaluation.reasons), sep="\n- ")
+    return Result(evaluation.outcome, {"outcome": evaluation.outcome.word, "reasons": evaluation.reasons})
 
 
-def _night(order: Order) -> Result:
+def _run_nightly(config: Order) -> Result:
     started = time.time()
-    problems = _printed(channels.begin(order, started))
-    ended = night.run(order, started)
-    print(text.clean(ended.text), flush=True)
-    problems += _printed(channels.end(order, ended))
-    about = {
-        each.name: getattr(ended, each.name) for each in dataclasses.fields(ended) if each.name != "tier"
+    problems = _print_problems(channels.begin(config, started))
+    nightly_run = night.run(config, started)
+    print(text.clean(nightly_run.text), flush=True)
+    problems += _print_problems(channels.end(config, nightly_run))
+    run_data = {
+        run_field.name: getattr(nightly_run, run_field.name)
+        for run_field in dataclasses.fields(nightly_run)
+        if run_field.name != "tier"
     }
-    data = {**about, "profile": ended.tier, "outcome": ended.outcome.word, "problems": problems}
-    return Result(ended.outcome, data)
+    data = {
+        **run_data,
+        "profile": nightly_run.tier,
+        "outcome": nightly_run.outcome.word,
+        "problems": problems,
+    }
+    return Result(nightly_run.outcome, data)
 
 
-def _printed(report: Iterable[str]) -> list[str]:
+def _print_problems(report: Iterable[str]) -> list[str]:
     problems = [*report]
     for problem in problems:
         print(f"problem: {problem}", file=sys.stderr)
     return problems
 
 
-def _first_heartbeat(order: Order) -> Result:
-    if silent := order.admit():
-        return _failed("error", silent[0], Outcome.UNKNOWN)
-    order.out.mkdir(parents=True, exist_ok=True)
-    return _channels(channels.first_heartbeat(order))
+def _send_first_heartbeat(config: Order) -> Result:
+    if connection_errors := config.admit():
+        return _report_error("error", connection_errors[0], Outcome.UNKNOWN)
+    config.out.mkdir(parents=True, exist_ok=True)
+    return _report_channels(channels.first_heartbeat(config))
 
 
-def _channels(found: Mapping[str, str]) -> Result:
-    for channel, result in found.items():
+def _report_channels(results: Mapping[str, str]) -> Result:
+    for channel, result in results.items():
         print(f"{channel}: {result}")
-    if not found:
+    if not results:
         print("the inventory has no channel: see [nightly] in inventories/README.md")
-    well = found and all(each == channels.WORKS or each.startswith("not tried") for each in found.values())
-    return Result(Outcome.GREEN if well else Outcome.RED, {"channels": found})
+    all_work = results and all(
+        status == channels.WORKS or status.startswith("not tried") for status in results.values()
+    )
+    return Result(Outcome.GREEN if all_work else Outcome.RED, {"channels": results})
 
 
 def _interrupt(_number: int, _frame: FrameType | None) -> None:

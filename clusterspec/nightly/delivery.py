@@ -35,7 +35,7 @@ AGAIN = Retry(
     allowed_methods=None,
     raise_on_status=False,
 )
-_LARGEST_ANSWER = 16 * 2**20
+_MAX_RESPONSE_BYTES = 16 * 2**20
 
 
 class NotDelivered(Exception):
@@ -62,8 +62,8 @@ def tried(channel: str, send: Callable[[], object]) -> Iterator[str]:
     """Call ``send``, and yield an error message if the channel fails."""
     try:
         send()
-    except NotDelivered as why:
-        yield f"The {channel} failed: {why}."
+    except NotDelivered as failure:
+        yield f"The {channel} failed: {failure}."
     except Problem as problem:
         yield f"The {channel} failed: {problem.says}."
     except OSError as error:
@@ -93,26 +93,26 @@ def bounded(action: Callable[[], T]) -> T:
 
 def retried(attempt: Callable[[], T]) -> T:
     """Return the result of the first attempt that is not ``Busy``, within ``DEADLINE``. Raises ``NotDelivered``."""
-    again, ends = Retry.from_int(AGAIN), SYSTEM.now() + DEADLINE
+    policy, deadline = Retry.from_int(AGAIN), SYSTEM.now() + DEADLINE
 
-    def attempts() -> T:
-        for number in range(again.total or 0):
+    def run_attempts() -> T:
+        for number in range(policy.total or 0):
             try:
                 return attempt()
             except Busy as busy:
-                pause = max(busy.pause, again.backoff_factor * 2**number)
-                if SYSTEM.now() + pause >= ends:
+                pause = max(busy.pause, policy.backoff_factor * 2**number)
+                if SYSTEM.now() + pause >= deadline:
                     raise
                 SYSTEM.sleep(pause)
         return attempt()
 
-    return bounded(attempts)
+    return bounded(run_attempts)
 
 
 def authorities() -> str:
     """Return the CA bundle from REQUESTS_CA_BUNDLE or CURL_CA_BUNDLE, or else the default bundle."""
-    named = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
-    return str(extend_bundle(Path(named)) if named else trusted())
+    configured_bundle = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
+    return str(extend_bundle(Path(configured_bundle)) if configured_bundle else trusted())
 
 
 def unanswered(error: Exception) -> NotDelivered:
@@ -154,44 +154,44 @@ def once(
     """
     with _Session() as session:
         try:
-            answer = session.request(
+            response = session.request(
                 method,
                 url,
                 headers=dict(headers or {}),
                 params=dict(query or {}),
                 data=None if text is None else text.encode(),
                 json=json,
-                auth=lambda sent: sent,  # stops ~/.netrc from replacing the token
+                auth=lambda prepared_request: prepared_request,  # stops ~/.netrc from replacing the token
                 timeout=SECONDS,
                 verify=authorities(),
                 stream=True,
             )
-            with answer:
-                body = answer.raw.read(_LARGEST_ANSWER, decode_content=True)
+            with response:
+                body = response.raw.read(_MAX_RESPONSE_BYTES, decode_content=True)
         except (requests.exceptions.InvalidHeader, UnicodeError):
             raise NotDelivered("its credential has a character that HTTP does not permit") from None
         except (requests.RequestException, urllib3.exceptions.HTTPError) as error:
             raise unanswered(error) from None
-    answer.raw = BytesIO(body)
-    _check(answer)
-    return answer
+    response.raw = BytesIO(body)
+    _check_status(response)
+    return response
 
 
-def _check(answer: requests.Response) -> None:
-    status = answer.status_code
-    said = f"the response is {status} {answer.reason}".strip()
-    if answer.is_redirect:
-        host = urlsplit(urljoin(answer.url, answer.headers["Location"])).hostname
-        raise NotDelivered(f"{said}, a redirect to {host}: write the final address into the inventory")
+def _check_status(response: requests.Response) -> None:
+    status = response.status_code
+    message = f"the response is {status} {response.reason}".strip()
+    if response.is_redirect:
+        host = urlsplit(urljoin(response.url, response.headers["Location"])).hostname
+        raise NotDelivered(f"{message}, a redirect to {host}: write the final address into the inventory")
     if status in PASSING:
-        raise Busy(said, _pause(answer))
+        raise Busy(message, _parse_retry_after(response))
     if status // 100 != 2:  # noqa: PLR2004 - the class of success
-        raise Rejected(said, status, answer.content)
+        raise Rejected(message, status, response.content)
 
 
-def _pause(answer: requests.Response) -> float:
+def _parse_retry_after(response: requests.Response) -> float:
     try:
-        return Retry().parse_retry_after(answer.headers.get("Retry-After", "0"))
+        return Retry().parse_retry_after(response.headers.get("Retry-After", "0"))
     except urllib3.exceptions.InvalidHeader:
         return 0.0
 

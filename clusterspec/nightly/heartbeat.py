@@ -34,13 +34,13 @@ def begin(heartbeat: Heartbeat, key: Secret, started: float) -> None:
     Gatus has no such message. Raises ``NotDelivered``.
     """
     if heartbeat.kind == "healthchecks":
-        _ping(heartbeat, key, "start", query=_run(heartbeat, started))
+        _ping_healthchecks(heartbeat, key, "start", query=_build_run_query(heartbeat, started))
 
 
 def end(
     heartbeat: Heartbeat,
     key: Secret,
-    night: Night,
+    nightly_run: Night,
     problems: tuple[str, ...] = (),
     *,
     well: bool | None = None,
@@ -49,29 +49,35 @@ def end(
 
     ``well`` overrides whether a success is reported. Raises ``NotDelivered``.
     """
-    well = is_well(night, problems) if well is None else well
+    well = is_well(nightly_run, problems) if well is None else well
     if heartbeat.kind == "healthchecks":
-        said = _said(night, problems, _PING_BYTES, messages.in_bytes)
-        _ping(heartbeat, key, "" if well else "fail", said, _run(heartbeat, night.started))
+        message = _format_message(nightly_run, problems, _PING_BYTES, messages.in_bytes)
+        _ping_healthchecks(
+            heartbeat, key, "" if well else "fail", message, _build_run_query(heartbeat, nightly_run.started)
+        )
     else:
-        said = _said(night, problems, _ERROR_BYTES, lambda said: len(quote_plus(said)))
-        _result(heartbeat, key, said, max(night.finished - night.started, 0.0), well=well)
+        message = _format_message(
+            nightly_run, problems, _ERROR_BYTES, lambda message: len(quote_plus(message))
+        )
+        _post_to_gatus(
+            heartbeat, key, message, max(nightly_run.finished - nightly_run.started, 0.0), well=well
+        )
 
 
-def is_well(night: Night, problems: tuple[str, ...]) -> bool:
+def is_well(nightly_run: Night, problems: tuple[str, ...]) -> bool:
     """Whether the run is green and all other channels worked."""
-    return night.outcome is Outcome.GREEN and not problems
+    return nightly_run.outcome is Outcome.GREEN and not problems
 
 
-def arm(heartbeat: Heartbeat, key: Secret, said: str, *, well: bool = True) -> None:
+def arm(heartbeat: Heartbeat, key: Secret, message: str, *, well: bool = True) -> None:
     """Send an initial result, because Healthchecks monitors a new check only after its first ping.
 
     Raises ``NotDelivered``.
     """
     if heartbeat.kind == "healthchecks":
-        _ping(heartbeat, key, "" if well else "fail", said)
+        _ping_healthchecks(heartbeat, key, "" if well else "fail", message)
     else:
-        _result(heartbeat, key, said, 0.0, well=well)
+        _post_to_gatus(heartbeat, key, message, 0.0, well=well)
 
 
 def test(heartbeat: Heartbeat, key: Secret) -> bool:
@@ -80,7 +86,7 @@ def test(heartbeat: Heartbeat, key: Secret) -> bool:
     Nothing is sent to Gatus, which counts every message as a result. Raises ``NotDelivered``.
     """
     if heartbeat.kind == "healthchecks":
-        _ping(heartbeat, key, "log", "A test of clusterspec.")
+        _ping_healthchecks(heartbeat, key, "log", "A test of clusterspec.")
         return True
     return False
 
@@ -103,58 +109,58 @@ def advice(heartbeat: Heartbeat, deadline: float, every: int | None = None) -> s
     )
 
 
-def _said(night: Night, problems: tuple[str, ...], limit: int, size: messages.Size) -> str:
+def _format_message(nightly_run: Night, problems: tuple[str, ...], limit: int, size: messages.Size) -> str:
     """Format a message that is safe to forward to chats. Always include the other channels' problems."""
-    listed = "".join(f"\n- {each}" for each in problems)
-    end = messages.fitted(messages.inert(listed), limit // 2, size)
-    return messages.fitted(messages.inert(night.text), limit - size(end), size) + end
+    problem_lines = "".join(f"\n- {problem}" for problem in problems)
+    suffix = messages.fitted(messages.inert(problem_lines), limit // 2, size)
+    return messages.fitted(messages.inert(nightly_run.text), limit - size(suffix), size) + suffix
 
 
-def _ping(
+def _ping_healthchecks(
     heartbeat: Heartbeat,
     key: Secret,
     event: str,
-    said: str | None = None,
+    message: str | None = None,
     query: Mapping[str, str] | None = None,
 ) -> None:
     url = "/".join(filter(None, [heartbeat.url.rstrip("/"), key.reveal().strip().strip("/"), event]))
 
-    unknown = f"Healthchecks does not know the check in {key.name}: it was not found"
+    not_found_message = f"Healthchecks does not know the check in {key.name}: it was not found"
 
     def attempt() -> None:
         try:
-            answer = once("POST", url, query=query, text=said)
+            response = once("POST", url, query=query, text=message)
         except Rejected as rejected:
             if rejected.status != HTTPStatus.NOT_FOUND:
                 raise
             # For a URL that is not a ping URL, Healthchecks returns an HTML page.
             raise NotDelivered(
-                f"{unknown if rejected.body == b'not found' else _OTHER_SERVER} (404)"
+                f"{not_found_message if rejected.body == b'not found' else _OTHER_SERVER} (404)"
             ) from None
-        body = answer.content.decode(errors="replace").strip()
+        body = response.content.decode(errors="replace").strip()
         # hc-ping.com answers 200 to a ping by UUID that it has not recorded.
         if body == "OK (rate limited)":
             raise Busy("Healthchecks dropped the ping: it is rate limited")
         if body == "OK (not found)":
-            raise NotDelivered(unknown)
-        if (answer.status_code, body) not in _RECORDED:
+            raise NotDelivered(not_found_message)
+        if (response.status_code, body) not in _RECORDED:
             raise NotDelivered(_OTHER_SERVER)
 
     retried(attempt)
 
 
-def _result(heartbeat: Heartbeat, key: Secret, error: str, seconds: float, *, well: bool) -> None:
+def _post_to_gatus(heartbeat: Heartbeat, key: Secret, error: str, seconds: float, *, well: bool) -> None:
     query = {
         "success": str(well).lower(),
         "duration": f"{seconds:.0f}s",
         **({} if well else {"error": error}),
     }
     headers = {"Authorization": f"Bearer {key.reveal().strip()}"}
-    answer = request("POST", heartbeat.url, headers=headers, query=query)
-    if (answer.status_code, answer.content) != (200, b""):
+    response = request("POST", heartbeat.url, headers=headers, query=query)
+    if (response.status_code, response.content) != (200, b""):
         raise NotDelivered("the response is not from Gatus: check nightly.heartbeat.url")
 
 
-def _run(heartbeat: Heartbeat, started: float) -> dict[str, str]:
+def _build_run_query(heartbeat: Heartbeat, started: float) -> dict[str, str]:
     """Return the run id (a UUID) by which Healthchecks matches the end of a run to its start."""
     return {"rid": str(uuid.uuid5(uuid.NAMESPACE_URL, f"{heartbeat.url} {started}"))}

@@ -16,43 +16,54 @@ from clusterspec.nightly.profiles import covered
 from clusterspec.provisioning.secret import Secret
 
 _BODY_BYTES = 60_000
-_PAGES = 200
+_MAX_PAGES = 200
 """The maximum number of pages to read, with 50 open issues per page."""
 
 
-def update(issues: Issues, token: Secret, night: Night, news: Night | None = None) -> None:
+def update(issues: Issues, token: Secret, nightly_run: Night, news: Night | None = None) -> None:
     """Open an issue after a red run if none is open, and close it after a green run.
 
     A run without a verdict changes nothing. A green run also closes the issues of the profiles that it covers.
     ``news`` is posted as a comment if an issue is already open. Raises ``NotDelivered``.
     """
-    title = _title(night.cluster, night.tier)
-    body = messages.fenced(messages.fitted(night.text, _BODY_BYTES)) if night.reasons else night.text
-    if night.outcome is Outcome.RED:
+    title = _format_title(nightly_run.cluster, nightly_run.tier)
+    body = (
+        messages.fenced(messages.fitted(nightly_run.text, _BODY_BYTES))
+        if nightly_run.reasons
+        else nightly_run.text
+    )
+    if nightly_run.outcome is Outcome.RED:
         if news and (numbers := opened(issues, token, title)):
             comment = {"body": messages.fenced(messages.fitted(news.text, _BODY_BYTES))}
-            _created(retried(lambda: _ask(issues, token, "POST", f"/{numbers[0]}/comments", comment)))
+            _require_created(
+                retried(lambda: _call_api(issues, token, "POST", f"/{numbers[0]}/comments", comment))
+            )
         else:
             keep_open(issues, token, title, body)
-    if night.outcome is Outcome.GREEN:
-        close(issues, token, [_title(night.cluster, profile) for profile in covered(night.tier)], body)
+    if nightly_run.outcome is Outcome.GREEN:
+        close(
+            issues,
+            token,
+            [_format_title(nightly_run.cluster, profile) for profile in covered(nightly_run.tier)],
+            body,
+        )
 
 
 def keep_open(issues: Issues, token: Secret, title: str, body: str) -> None:
     """Open an issue unless one with this title is open. Raises ``NotDelivered``."""
     # Each attempt searches first, because the previous request may have succeeded with its response lost.
-    retried(lambda: _open(issues, token, title, body))
+    retried(lambda: _open_issue(issues, token, title, body))
 
 
 def close(issues: Issues, token: Secret, titles: Collection[str], comment: str) -> None:
     """Close the open issues with these titles. Raises ``NotDelivered``."""
-    for number in retried(lambda: [*_numbers(issues, token, titles)]):
-        _close(issues, token, number, comment)
+    for number in retried(lambda: [*_iter_issue_numbers(issues, token, titles)]):
+        _close_issue(issues, token, number, comment)
 
 
 def opened(issues: Issues, token: Secret, title: str) -> list[int]:
     """Return the numbers of the open issues with exactly this title. Raises ``NotDelivered``."""
-    return retried(lambda: [*_numbers(issues, token, [title])])
+    return retried(lambda: [*_iter_issue_numbers(issues, token, [title])])
 
 
 def test(issues: Issues, token: Secret) -> None:
@@ -60,7 +71,7 @@ def test(issues: Issues, token: Secret) -> None:
     opened(issues, token, "")
     try:
         # Gitea checks permissions before it validates the form, which is invalid without a title.
-        retried(lambda: _ask(issues, token, "POST", "", {"title": ""}))
+        retried(lambda: _call_api(issues, token, "POST", "", {"title": ""}))
     except Rejected as rejected:
         if rejected.status == HTTPStatus.UNPROCESSABLE_ENTITY:
             return
@@ -69,58 +80,60 @@ def test(issues: Issues, token: Secret) -> None:
     raise NotDelivered("the response is not from Gitea, which refuses an issue without a title")
 
 
-def _title(cluster: str, profile: str) -> str:
+def _format_title(cluster: str, profile: str) -> str:
     return f"The nights of {cluster} are red ({profile})"
 
 
-def _open(issues: Issues, token: Secret, title: str, body: str) -> None:
-    if next(_numbers(issues, token, [title]), None) is None:
-        made = _created(_ask(issues, token, "POST", "", {"title": title, "body": body}))
-        if made.get("title") != title:
+def _open_issue(issues: Issues, token: Secret, title: str, body: str) -> None:
+    if next(_iter_issue_numbers(issues, token, [title]), None) is None:
+        issue = _require_created(_call_api(issues, token, "POST", "", {"title": title, "body": body}))
+        if issue.get("title") != title:
             raise NotDelivered("the response is not the new issue")
 
 
-def _close(issues: Issues, token: Secret, number: int, comment: str) -> None:
+def _close_issue(issues: Issues, token: Secret, number: int, comment: str) -> None:
     # Close before commenting. Otherwise an issue that cannot be closed would get a comment on every run.
-    changed = retried(lambda: _ask(issues, token, "PATCH", f"/{number}", {"state": "closed"}))
-    if _created(changed).get("state") != "closed":
+    response = retried(lambda: _call_api(issues, token, "PATCH", f"/{number}", {"state": "closed"}))
+    if _require_created(response).get("state") != "closed":
         raise NotDelivered(f"issue {number} is still open")
-    _created(retried(lambda: _ask(issues, token, "POST", f"/{number}/comments", {"body": comment})))
+    _require_created(
+        retried(lambda: _call_api(issues, token, "POST", f"/{number}/comments", {"body": comment}))
+    )
 
 
-def _numbers(issues: Issues, token: Secret, titles: Collection[str]) -> Iterator[int]:
+def _iter_issue_numbers(issues: Issues, token: Secret, titles: Collection[str]) -> Iterator[int]:
     """Yield the numbers of open issues with these titles. The search API is avoided: its index lags."""
-    for page in range(1, _PAGES + 1):
+    for page in range(1, _MAX_PAGES + 1):
         query = {"state": "open", "type": "issues", "limit": "50", "page": str(page)}
-        answer = _ask(issues, token, "GET", "", query=query)
-        found = _json(answer)
-        if not isinstance(found, list) or not all(
-            isinstance(each, dict) for each in cast("list[Any]", found)
+        response = _call_api(issues, token, "GET", "", query=query)
+        payload = _parse_json(response)
+        if not isinstance(payload, list) or not all(
+            isinstance(issue, dict) for issue in cast("list[Any]", payload)
         ):
             raise NotDelivered("the response is not a list of issues")
-        listed = cast("list[dict[str, Any]]", found)
-        yield from (int(each["number"]) for each in listed if each.get("title") in titles)
-        if "next" not in answer.links:
+        open_issues = cast("list[dict[str, Any]]", payload)
+        yield from (int(issue["number"]) for issue in open_issues if issue.get("title") in titles)
+        if "next" not in response.links:
             return
-    raise NotDelivered(f"the repository has more than {_PAGES} pages of open issues")
+    raise NotDelivered(f"the repository has more than {_MAX_PAGES} pages of open issues")
 
 
-def _created(answer: requests.Response) -> dict[str, Any]:
+def _require_created(response: requests.Response) -> dict[str, Any]:
     """Return the object that a request wrote. Gitea also responds with 201 to an update."""
-    found = _json(answer)
-    if answer.status_code != HTTPStatus.CREATED or not isinstance(found, dict):
-        raise NotDelivered(f"the response is {answer.status_code}, and does not contain the written object")
-    return cast("dict[str, Any]", found)
+    payload = _parse_json(response)
+    if response.status_code != HTTPStatus.CREATED or not isinstance(payload, dict):
+        raise NotDelivered(f"the response is {response.status_code}, and does not contain the written object")
+    return cast("dict[str, Any]", payload)
 
 
-def _json(answer: requests.Response) -> object:
+def _parse_json(response: requests.Response) -> object:
     try:
-        return answer.json()
+        return response.json()
     except ValueError:
         raise NotDelivered("the response is not JSON") from None
 
 
-def _ask(
+def _call_api(
     issues: Issues,
     token: Secret,
     method: str,

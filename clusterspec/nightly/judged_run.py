@@ -47,7 +47,7 @@ class Judgement:
         """The run's warnings, and notes on what was not checked."""
         if not (self.run and self.judged):
             return ()
-        excused = [each for each in self.judged.results if pins.is_excused(self.run, each)]
+        excused = [result for result in self.judged.results if pins.is_excused(self.run, result)]
         return (
             *pins.outdated(self.run, self.judged.results),
             *summary.remarks(digest(self.run, self.judged)),
@@ -70,37 +70,37 @@ class Shelf:
     @classmethod
     def now(cls, out: Path) -> Shelf:
         """Record the runs that exist now."""
-        return cls(out, frozenset(each.name for each in store.folders(out)))
+        return cls(out, frozenset(folder.name for folder in store.folders(out)))
 
     def added(self) -> Run:
         """Load the newest run that was added since then. Raises ``store.UnreadableRun``."""
-        new = [each for each in store.folders(self.out) if each.name not in self.before]
-        if not new:
+        new_folders = [folder for folder in store.folders(self.out) if folder.name not in self.before]
+        if not new_folders:
             raise store.UnreadableRun("The run left no record.")
-        return store.load(new[0])
+        return store.load(new_folders[0])
 
 
 def specification(
-    order: Order, within: float, selection: Sequence[str] | None = None, how: Sequence[str] = ()
+    config: Order, within: float, selection: Sequence[str] | None = None, how: Sequence[str] = ()
 ) -> Judgement:
     """Run the profile's scenarios for at most ``within`` seconds, and evaluate the saved run.
 
     ``selection`` replaces the profile's pytest selection options. ``how`` holds extra options that do not affect the
     selection.
     """
-    shelf, selected = Shelf.now(order.out), PROFILES[order.tier] if selection is None else selection
-    number = order.inventory.nightly.workers
-    workers = [f"--numprocesses={number}"] if number > 1 else []
-    arguments = ["-q", "--no-header", *order.arguments(order.out), *workers, *selected, *how]
-    ended = session.run(arguments, order.folder, within)
-    return judged(ended, shelf, " ".join(selected), needs_pins=order.own_pins is None)
+    tracker, selected = Shelf.now(config.out), PROFILES[config.tier] if selection is None else selection
+    worker_count = config.inventory.nightly.workers
+    workers = [f"--numprocesses={worker_count}"] if worker_count > 1 else []
+    arguments = ["-q", "--no-header", *config.arguments(config.out), *workers, *selected, *how]
+    ended = session.run(arguments, config.folder, within)
+    return judged(ended, tracker, " ".join(selected), needs_pins=config.own_pins is None)
 
 
-def judged(ended: Ended, shelf: Shelf, selection: str, *, needs_pins: bool = True) -> Judgement:
+def judged(ended: Ended, tracker: Shelf, selection: str, *, needs_pins: bool = True) -> Judgement:
     """Evaluate the run that pytest just saved. ``selection`` holds the options allowed to narrow it."""
     blind = [ended.why_unknown] if ended.why_unknown else []
     try:
-        run = shelf.added()
+        run = tracker.added()
     except store.UnreadableRun as problem:
         return without_record([*blind, text.sentence(str(problem))])
     return concluded(run, blind, selection, failed=ended.code == 1, needs_pins=needs_pins)
@@ -119,29 +119,41 @@ def concluded(
     ``blind`` lists reasons why the record is unreliable, and ``failed`` says whether pytest reported a failure.
     ``needs_pins`` is false for a run that creates the first pins file itself.
     """
-    found = judge(run)
-    causes = roots(run, found)
-    short = digest(run, found)
-    in_order = [entry.root for entry in (*short.problems, *short.unobserved) if entry.root]
-    fewer = pins.compare(run, found.results)[0] if run.pins else []
+    verdicts = judge(run)
+    causes = roots(run, verdicts)
+    run_digest = digest(run, verdicts)
+    ranked_causes = [entry.root for entry in (*run_digest.problems, *run_digest.unobserved) if entry.root]
+    coverage_errors = pins.compare(run, verdicts.results)[0] if run.pins else []
     if run.selection not in {"", selection}:
         # The pins file is not enforced for a narrowed run, so missing scenarios would go unnoticed.
-        fewer.append(f"The run was narrowed by more than its profile: {run.selection}.")
+        coverage_errors.append(f"The run was narrowed by more than its profile: {run.selection}.")
     blind = [*blind]
-    if found.red and not run.finished:
+    if verdicts.red and not run.finished:
         blind.append("The run did not finish.")
-    if failed and not found.red and not fewer:
+    if failed and not verdicts.red and not coverage_errors:
         blind.append("pytest failed, although no verdict is red.")
     unpinned = [_UNPINNED] if needs_pins and not run.pins else []
     # Missing pins could hide a failure, but cannot cast doubt on one that was observed.
-    unknown = [*blind, *(() if found.counts[Verdict.FAIL] else unpinned)]
-    reasons = (*unknown, *map(summary.sentence, in_order), *fewer, *own_reasons(found, causes), *unpinned)
-    return Judgement(_outcome(found, unknown, fewer), tuple(dict.fromkeys(reasons)), run, found, tuple(blind))
+    unknown = [*blind, *(() if verdicts.counts[Verdict.FAIL] else unpinned)]
+    reasons = (
+        *unknown,
+        *map(summary.sentence, ranked_causes),
+        *coverage_errors,
+        *own_reasons(verdicts, causes),
+        *unpinned,
+    )
+    return Judgement(
+        _decide_outcome(verdicts, unknown, coverage_errors),
+        tuple(dict.fromkeys(reasons)),
+        run,
+        verdicts,
+        tuple(blind),
+    )
 
 
-def _outcome(found: Judged, unknown: list[str], fewer: list[str]) -> Outcome:
+def _decide_outcome(verdicts: Judged, unknown: list[str], coverage_errors: list[str]) -> Outcome:
     if unknown:
         return Outcome.UNKNOWN
-    if found.counts[Verdict.FAIL] or fewer:
+    if verdicts.counts[Verdict.FAIL] or coverage_errors:
         return Outcome.RED
-    return Outcome.UNKNOWN if found.red else Outcome.GREEN
+    return Outcome.UNKNOWN if verdicts.red else Outcome.GREEN

@@ -48,11 +48,11 @@ class Memory:
         ended = {Outcome.GREEN.word: at, **self.ended}
         return replace(self, started=at, finished=self.finished or at, ended=ended)
 
-    def after(self, night: Night) -> Memory:
+    def after(self, nightly_run: Night) -> Memory:
         """Record a finished run."""
-        ended = dict.fromkeys((each.word for each in Outcome), 0.0) | dict(self.ended)
-        ended[MAINTENANCE if night.maintenance else night.outcome.word] = night.finished
-        return replace(self, finished=night.finished, ended=ended)
+        ended = dict.fromkeys((outcome.word for outcome in Outcome), 0.0) | dict(self.ended)
+        ended[MAINTENANCE if nightly_run.maintenance else nightly_run.outcome.word] = nightly_run.finished
+        return replace(self, finished=nightly_run.finished, ended=ended)
 
     def with_delivery(self, channel: str, at: float) -> Memory:
         """Record that a channel has accepted all pending messages."""
@@ -71,13 +71,13 @@ class Memory:
         return self.told.get(fingerprint, "") if self.told else self.announced
 
 
-def _with_alarm(document: Document) -> Document:
+def _migrate_v1(document: Document) -> Document:
     """Migrate from version 1, which has no ``told`` or ``alarmed``."""
     last_green = document.get("ended", {}).get(Outcome.GREEN.word, 0.0)
     return {**document, "alarmed": last_green < document.get("finished", 0.0)}
 
 
-FORMAT = Format("memory of nights", 2, migrations={1: _with_alarm})
+FORMAT = Format("memory of nights", 2, migrations={1: _migrate_v1})
 
 
 def read(file: Path) -> Memory:

@@ -11,56 +11,67 @@ from clusterspec import text
 Size = Callable[[str], int]
 """A function that measures text the way a channel does."""
 
-_ACTIVE = re.compile(r"[@#](?=[\w&])|<(?=[!@#])|:(?=//)|\](?=[(\[:])|\bwww(?=\.)", re.IGNORECASE)
+_LINK_TRIGGERS = re.compile(r"[@#](?=[\w&])|<(?=[!@#])|:(?=//)|\](?=[(\[:])|\bwww(?=\.)", re.IGNORECASE)
 _ZERO_WIDTH_SPACE = "\u200b"
 _SHORTEST_PART = 80
 """A line is dropped instead of truncated if fewer than this many characters fit."""
 
 
-def in_bytes(said: str) -> int:
+def in_bytes(message: str) -> int:
     """The size of a text in UTF-8."""
-    return len(said.encode())
+    return len(message.encode())
 
 
-def inert(said: str) -> str:
+def inert(message: str) -> str:
     """Insert a zero-width space into each mention, hashtag and URL, so that chat services do not link it."""
-    return _ACTIVE.sub(lambda found: found[0] + _ZERO_WIDTH_SPACE, text.clean(said))
+    return _LINK_TRIGGERS.sub(lambda match: match[0] + _ZERO_WIDTH_SPACE, text.clean(message))
 
 
-def fenced(said: str) -> str:
+def fenced(message: str) -> str:
     """Wrap text in a Markdown code fence that the text cannot close."""
-    fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", said))])
-    return f"{fence}text\n{said}\n{fence}"
+    fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", message))])
+    return f"{fence}text\n{message}\n{fence}"
 
 
-def fitted(said: str, limit: int, size: Size = in_bytes) -> str:
+def fitted(message: str, limit: int, size: Size = in_bytes) -> str:
     """Keep the leading lines that fit within a limit, and add a line that counts the omitted ones."""
-    said = text.clean(said)
-    if size(said) <= limit:
-        return said
-    lines = said.split("\n")
+    message = text.clean(message)
+    if size(message) <= limit:
+        return message
+    lines = message.split("\n")
 
-    def closed(kept: list[str]) -> str:
-        more = len(lines) - len(kept)
+    def join_with_footer(kept: list[str]) -> str:
+        omitted_count = len(lines) - len(kept)
         return "\n".join(
-            [*kept, *([f"… and {text.counted(more, 'more line')} in the report"] if more else [])]
+            [
+                *kept,
+                *(
+                    [f"… and {text.counted(omitted_count, 'more line')} in the report"]
+                    if omitted_count
+                    else []
+                ),
+            ]
         )
 
-    whole = _most(len(lines) - 1, lambda number: size(closed(lines[:number])) <= limit)
-    kept, line = lines[:whole], lines[whole]
-    part = _most(len(line), lambda number: size(closed([*kept, f"{line[:number]}…"])) <= limit)
-    if part >= _SHORTEST_PART:
-        return closed([*kept, f"{line[:part]}…"])
-    return closed(kept) if kept else shortened(line, limit, size)
+    line_count = _find_largest_fit(
+        len(lines) - 1, lambda number: size(join_with_footer(lines[:number])) <= limit
+    )
+    kept, line = lines[:line_count], lines[line_count]
+    character_count = _find_largest_fit(
+        len(line), lambda number: size(join_with_footer([*kept, f"{line[:number]}…"])) <= limit
+    )
+    if character_count >= _SHORTEST_PART:
+        return join_with_footer([*kept, f"{line[:character_count]}…"])
+    return join_with_footer(kept) if kept else shortened(line, limit, size)
 
 
 def shortened(line: str, limit: int, size: Size = in_bytes) -> str:
     """Truncate a line to fit within a limit."""
     if size(line) <= limit:
         return line
-    return f"{line[: _most(len(line), lambda number: size(f'{line[:number]}…') <= limit)]}…"
+    return f"{line[: _find_largest_fit(len(line), lambda number: size(f'{line[:number]}…') <= limit)]}…"
 
 
-def _most(highest: int, fits: Callable[[int], bool]) -> int:
+def _find_largest_fit(highest: int, fits: Callable[[int], bool]) -> int:
     """The highest number that fits, or 0."""
     return bisect_left(range(1, highest + 1), 1, key=lambda number: not fits(number))

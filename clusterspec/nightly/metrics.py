@@ -20,8 +20,8 @@ from clusterspec.nightly.outcome import Night
 from clusterspec.nightly.profiles import PROFILES, covered
 
 _PREFIX = "clusterspec_night"
-_PLACE = ("cluster", "tier")
-_GIVEN_UP = 26 * 3600.0
+_COMMON_LABELS = ("cluster", "tier")
+_ABANDONED_SECONDS = 26 * 3600.0
 """A profile that has not run for this many seconds is considered no longer scheduled."""
 
 
@@ -40,38 +40,47 @@ def write(
     """
     registry = CollectorRegistry()
 
-    def gauge(name: str, about: str, values: Iterable[tuple[str, float]], label: str = "") -> None:
-        made = Gauge(f"{_PREFIX}_{name}", about, (*_PLACE, *([label] if label else [])), registry=registry)
+    def add_gauge(name: str, help_text: str, values: Iterable[tuple[str, float]], label: str = "") -> None:
+        metric = Gauge(
+            f"{_PREFIX}_{name}", help_text, (*_COMMON_LABELS, *([label] if label else [])), registry=registry
+        )
         for key, value in values:
-            made.labels(cluster, tier, *([key] if label else [])).set(value)
+            metric.labels(cluster, tier, *([key] if label else [])).set(value)
 
-    gauge("started_timestamp_seconds", "When the last nightly run began.", [("", memory.started)])
-    gauge("finished_timestamp_seconds", "When the last nightly run ended.", [("", memory.finished)])
-    gauge("due_timestamp_seconds", "The deadline of the run in progress; 0 if there is none.", [("", due)])
-    gauge(
+    add_gauge("started_timestamp_seconds", "When the last nightly run began.", [("", memory.started)])
+    add_gauge("finished_timestamp_seconds", "When the last nightly run ended.", [("", memory.finished)])
+    add_gauge(
+        "due_timestamp_seconds", "The deadline of the run in progress; 0 if there is none.", [("", due)]
+    )
+    add_gauge(
         "ended_timestamp_seconds",
-        "When the last nightly run with this outcome ended; 0 if there was none. For green, initially the first run's start.",
+        (
+            "When the last nightly run with this outcome ended; 0 if there was none. For green, initially "
+            "the first run's start."
+        ),
         memory.ended.items(),
         "outcome",
     )
-    gauge(
+    add_gauge(
         "delivered_timestamp_seconds",
         "When this channel last accepted all pending messages; 0 if it never did.",
         memory.delivered.items(),
         "channel",
     )
-    planned = {each.name: getattr(budgets, each.name) for each in fields(budgets)}
-    gauge(
+    phase_budgets = {phase.name: getattr(budgets, phase.name) for phase in fields(budgets)}
+    add_gauge(
         "phase_budget_seconds",
         "The planned duration of a phase.",
-        ((name, seconds) for name, seconds in planned.items() if seconds),
+        ((name, seconds) for name, seconds in phase_budgets.items() if seconds),
         "phase",
     )
     if night is not None:
         phases = () if night.maintenance else night.phases.items()
-        gauge("phase_seconds", "The duration of a phase of the last nightly run.", phases, "phase")
-        gauge("scenarios", "The scenarios of the last nightly run by verdict.", night.counts.items(), "verdict")
-    write_to_textfile(str(_file(folder, cluster, tier)), registry)
+        add_gauge("phase_seconds", "The duration of a phase of the last nightly run.", phases, "phase")
+        add_gauge(
+            "scenarios", "The scenarios of the last nightly run by verdict.", night.counts.items(), "verdict"
+        )
+    write_to_textfile(str(_get_metrics_file(folder, cluster, tier)), registry)
     if night is not None:
         _remove_superseded(folder, cluster, tier)
 
@@ -79,11 +88,11 @@ def write(
 def _remove_superseded(folder: Path, cluster: str, profile: str) -> None:
     """Remove the files of covered or abandoned profiles, which the collector would serve forever."""
     for other in PROFILES.keys() - {profile}:
-        file = _file(folder, cluster, other)
+        file = _get_metrics_file(folder, cluster, other)
         with suppress(FileNotFoundError):
-            if other in covered(profile) or time.time() - file.stat().st_mtime > _GIVEN_UP:
+            if other in covered(profile) or time.time() - file.stat().st_mtime > _ABANDONED_SECONDS:
                 file.unlink()
 
 
-def _file(folder: Path, cluster: str, profile: str) -> Path:
+def _get_metrics_file(folder: Path, cluster: str, profile: str) -> Path:
     return folder / f"clusterspec-{cluster}-{profile}.prom"

@@ -17,30 +17,32 @@ _UNEXPLAINED = "fails without a known cause"
 
 def findings_of(judged: Judged) -> tuple[Seen, ...]:
     """Return the findings of a run. A scenario that fails without one is itself a finding."""
-    found = findings.of_results(result for result in judged.results if result.red)
-    explained = {scenario for finding in found for scenario in finding.scenarios}
+    run_findings = findings.of_results(result for result in judged.results if result.red)
+    explained = {scenario for finding in run_findings for scenario in finding.scenarios}
     failed = (
         result.scenario.id for result in judged.results if result.red and result.verdict is Verdict.FAIL
     )
     return (
-        *found,
+        *run_findings,
         *(Seen(f"Scenario {name}", _UNEXPLAINED, (name,)) for name in failed if name not in explained),
     )
 
 
-def since(known: Sequence[Seen], night: Night) -> Compared[Seen]:
+def since(known: Sequence[Seen], nightly_run: Night) -> Compared[Seen]:
     """Compare a run's findings with known ones. A finding is resolved only if the run checked for it."""
-    found = findings.compare_findings(known, night.findings)
-    causes = [finding for finding in night.findings if finding.reason != _UNEXPLAINED]
-    mended = tuple(
+    comparison = findings.compare_findings(known, nightly_run.findings)
+    causes = [finding for finding in nightly_run.findings if finding.reason != _UNEXPLAINED]
+    resolved = tuple(
         finding
-        for finding in found.mended
+        for finding in comparison.mended
         if findings.would_have_shown(
-            finding, () if finding.reason == _UNEXPLAINED else causes, night.verdicts
+            finding, () if finding.reason == _UNEXPLAINED else causes, nightly_run.verdicts
         )
     )
     return replace(
-        found, mended=mended, unknown=tuple(finding for finding in found.mended if finding not in mended)
+        comparison,
+        mended=resolved,
+        unknown=tuple(finding for finding in comparison.mended if finding not in resolved),
     )
 
 
@@ -49,14 +51,14 @@ def still_open(news: Compared[Seen]) -> tuple[Seen, ...]:
     return (*news.new, *news.still_there, *news.unknown)
 
 
-def told(night: Night, news: Compared[Seen]) -> Night:
+def told(nightly_run: Night, news: Compared[Seen]) -> Night:
     """Prepend the new and resolved findings to a run's reasons, so that they appear in the title."""
     if not (news.new or news.mended):
-        return night
+        return nightly_run
     parts = {"New": news.new, "Resolved": news.mended, "Still there": news.still_there}
-    lines = (f"{word}: {_listed(found)}." for word, found in parts.items() if found)
-    return replace(night, reasons=(*lines, *night.reasons))
+    lines = (f"{label}: {_format_findings(group)}." for label, group in parts.items() if group)
+    return replace(nightly_run, reasons=(*lines, *nightly_run.reasons))
 
 
-def _listed(found: Iterable[Seen]) -> str:
-    return text.listed([str(finding) for finding in found])
+def _format_findings(group: Iterable[Seen]) -> str:
+    return text.listed([str(finding) for finding in group])

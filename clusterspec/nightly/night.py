@@ -23,7 +23,7 @@ PLANTED = "planted"
 
 
 @dataclass
-class _Watch:
+class _PhaseTimer:
     """Times the phases of a nightly run and tracks the time left until its deadline."""
 
     deadline: float
@@ -37,115 +37,127 @@ class _Watch:
 
     @contextlib.contextmanager
     def phase(self, name: str) -> Generator[None]:
-        begun = time.monotonic()
+        started = time.monotonic()
         try:
             yield
         finally:
-            self.phases[name] = time.monotonic() - begun
+            self.phases[name] = time.monotonic() - started
 
 
-def run(order: Order, started: float | None = None) -> Night:
+def run(config: Order, started: float | None = None) -> Night:
     """Execute a nightly run and return its outcome. An internal error makes the outcome unknown.
 
     ``started`` is the Unix time that was reported as the start, by default now.
     """
-    watch = _Watch(order.inventory.nightly.deadline, time.time() if started is None else started)
-    found, fault = Judgement(Outcome.UNKNOWN, ()), ""
+    timer = _PhaseTimer(config.inventory.nightly.deadline, time.time() if started is None else started)
+    evaluation, fault = Judgement(Outcome.UNKNOWN, ()), ""
     try:
-        with _lab_removed(order):
-            with watch.phase("preflight"):
-                missing = order.preflight()
-            with watch.phase("run"):
-                found = (
-                    shards.joined(order, order.shard, watch.left)
-                    if order.shard
-                    else specification(order, watch.left, how=order.drills_in_turn(str(watch.started)))
+        with _remove_lab_afterwards(config):
+            with timer.phase("preflight"):
+                preflight_errors = config.preflight()
+            with timer.phase("run"):
+                evaluation = (
+                    shards.joined(config, config.shard, timer.left)
+                    if config.shard
+                    else specification(config, timer.left, how=config.drills_in_turn(str(timer.started)))
                 )
-            if found.outcome is Outcome.GREEN and order.plants and not _maintenance(order, watch):
-                with watch.phase("fault"):
-                    fault, blind = _blind(order, found, watch.left)
-                found = _worse(found, blind)
-            if not _maintenance(order, watch):
-                found = _worse(found, own_pins.make(order, found, watch.left))
-        if found.outcome is not Outcome.GREEN:
-            found = _worse(found, missing)
-        if found.run is not None:
-            shown = publication(order.out, found.run.id, order.inventory.nightly.pages)
-            found = _worse(found, (*shown, *bucket.copied(order, found.run.id)))
-        archive.thin_out(order.out)
+            if (
+                evaluation.outcome is Outcome.GREEN
+                and config.plants
+                and not _describe_maintenance(config, timer)
+            ):
+                with timer.phase("fault"):
+                    fault, fault_errors = _run_fault_injection(config, evaluation, timer.left)
+                evaluation = _add_reasons(evaluation, fault_errors)
+            if not _describe_maintenance(config, timer):
+                evaluation = _add_reasons(evaluation, own_pins.make(config, evaluation, timer.left))
+        if evaluation.outcome is not Outcome.GREEN:
+            evaluation = _add_reasons(evaluation, preflight_errors)
+        if evaluation.run is not None:
+            publication_errors = publication(config.out, evaluation.run.id, config.inventory.nightly.pages)
+            evaluation = _add_reasons(
+                evaluation, (*publication_errors, *bucket.copied(config, evaluation.run.id))
+            )
+        archive.thin_out(config.out)
     except Refused as refused:
-        found = Judgement(Outcome.REFUSED, (str(refused),))
+        evaluation = Judgement(Outcome.REFUSED, (str(refused),))
     except Problem as problem:
-        found = _worse(found, (str(problem),))
+        evaluation = _add_reasons(evaluation, (str(problem),))
     except KeyboardInterrupt as interrupt:
-        if order.shard:  # an evicted pod is restarted
+        if config.shard:  # an evicted pod is restarted
             raise
-        found = _worse(found, (f"The nightly run was interrupted: {interrupt or 'Ctrl-C'}.",))
+        evaluation = _add_reasons(evaluation, (f"The nightly run was interrupted: {interrupt or 'Ctrl-C'}.",))
     except Exception as error:  # noqa: BLE001 - every error must be reported to the user
-        found = _worse(found, (f"The nightly run crashed: {type(error).__name__}: {error}",))
-    short = found.short
+        evaluation = _add_reasons(evaluation, (f"The nightly run crashed: {type(error).__name__}: {error}",))
+    run_digest = evaluation.short
     return Night(
-        cluster=order.inventory.cluster.name,
-        tier=order.tier,
-        outcome=found.outcome,
-        started=watch.started,
+        cluster=config.inventory.cluster.name,
+        tier=config.tier,
+        outcome=evaluation.outcome,
+        started=timer.started,
         finished=time.time(),
-        reasons=found.reasons,
-        run_id=found.run.id if found.run else "",
-        counts=found.counts,
-        phases=watch.phases,
+        reasons=evaluation.reasons,
+        run_id=evaluation.run.id if evaluation.run else "",
+        counts=evaluation.counts,
+        phases=timer.phases,
         fault=fault,
-        maintenance=_maintenance(order, watch),
-        remarks=(*own_pins.remarks(order, found), *found.remarks),
-        findings=news.findings_of(found.judged) if found.judged else (),
-        verdicts={result.scenario.id: result.verdict for result in found.judged.results}
-        if found.judged
+        maintenance=_describe_maintenance(config, timer),
+        remarks=(*own_pins.remarks(config, evaluation), *evaluation.remarks),
+        findings=news.findings_of(evaluation.judged) if evaluation.judged else (),
+        verdicts={result.scenario.id: result.verdict for result in evaluation.judged.results}
+        if evaluation.judged
         else {},
-        scope=short.scope if short else "",
-        to_pin=short.to_pin if short else "",
+        scope=run_digest.scope if run_digest else "",
+        to_pin=run_digest.to_pin if run_digest else "",
     )
 
 
-def _maintenance(order: Order, watch: _Watch) -> str:
+def _describe_maintenance(config: Order, timer: _PhaseTimer) -> str:
     """Describe the maintenance window that the run has overlapped so far, or return ""."""
     now = time.time()
-    touched = [each for each in order.inventory.nightly.maintenance if each.touches(watch.started, now)]
-    return str(max(touched, key=lambda window: window.end)) if touched else ""
+    overlapping = [
+        candidate
+        for candidate in config.inventory.nightly.maintenance
+        if candidate.touches(timer.started, now)
+    ]
+    return str(max(overlapping, key=lambda window: window.end)) if overlapping else ""
 
 
-def _worse(found: Judgement, reasons: tuple[str, ...]) -> Judgement:
+def _add_reasons(evaluation: Judgement, reasons: tuple[str, ...]) -> Judgement:
     """Add reasons to an evaluation. Any reason turns a green outcome into unknown."""
-    outcome = Outcome.UNKNOWN if reasons and found.outcome is Outcome.GREEN else found.outcome
-    new = [each for each in reasons if not any(each.rstrip(".") in known for known in found.reasons)]
-    return Judgement(outcome, (*found.reasons, *new), found.run, found.judged)
+    outcome = Outcome.UNKNOWN if reasons and evaluation.outcome is Outcome.GREEN else evaluation.outcome
+    new_reasons = [
+        reason for reason in reasons if not any(reason.rstrip(".") in known for known in evaluation.reasons)
+    ]
+    return Judgement(outcome, (*evaluation.reasons, *new_reasons), evaluation.run, evaluation.judged)
 
 
-def _blind(order: Order, found: Judgement, within: float) -> tuple[str, tuple[str, ...]]:
+def _run_fault_injection(config: Order, evaluation: Judgement, within: float) -> tuple[str, tuple[str, ...]]:
     """Inject today's fault. Return its name, and any reasons why the suite cannot be trusted."""
-    target = order.provider.attach()
-    faults = [each for each in discover().values() if order.is_lab or each.harmless]
-    if found.judged is None or not (
-        plan := planted_fault.planned(faults, date.today(), found.judged, target)  # noqa: DTZ011 - the local date
+    target = config.provider.attach()
+    faults = [fault for fault in discover().values() if config.is_lab or fault.harmless]
+    if evaluation.judged is None or not (
+        plan := planted_fault.planned(faults, date.today(), evaluation.judged, target)  # noqa: DTZ011 - the local date
     ):
         return "", ("No fault could be injected that a scenario of this run would detect.",)
-    shelf = Shelf.now(order.out / PLANTED)
+    tracker = Shelf.now(config.out / PLANTED)
     # Use no workers: a worker that attaches after the injection might not reach the cluster.
-    arguments = [*order.arguments(shelf.out), f"--fault={plan.fault.slug}", *plan.tests]
-    ended = session.run(arguments, order.folder, within)
+    arguments = [*config.arguments(tracker.out), f"--fault={plan.fault.slug}", *plan.tests]
+    process_result = session.run(arguments, config.folder, within)
     try:
-        seen = planted_fault.unseen(plan, shelf.added())
+        errors = planted_fault.unseen(plan, tracker.added())
     except store.UnreadableRun as problem:
-        seen = (text.sentence(f"The fault {plan.fault.slug} could not be injected: {problem}"),)
-    return plan.fault.slug, (*([ended.why_unknown] if ended.why_unknown else []), *seen)
+        errors = (text.sentence(f"The fault {plan.fault.slug} could not be injected: {problem}"),)
+    return plan.fault.slug, (*([process_result.why_unknown] if process_result.why_unknown else []), *errors)
 
 
 @contextlib.contextmanager
-def _lab_removed(order: Order) -> Generator[None]:
+def _remove_lab_afterwards(config: Order) -> Generator[None]:
     """Remove the lab at the end, unless one was there before."""
-    generation = getattr(order.provider, "generation", None)
-    ours = generation is not None and not generation()
+    generation = getattr(config.provider, "generation", None)
+    should_destroy = generation is not None and not generation()
     try:
         yield
     finally:
-        if ours:
-            order.provider.destroy()
+        if should_destroy:
+            config.provider.destroy()

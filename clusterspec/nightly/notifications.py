@@ -20,16 +20,16 @@ from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.provisioning.secret import Secret
 
 _KINDS = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
-_LONGEST = 3_500
+_MAX_BODY_BYTES = 3_500
 """The maximum message size. ntfy rejects a message above 4,096 bytes or turns it into an attachment."""
-_LONGEST_TITLE = 150
-_JOINT = 20
+_MAX_TITLE_BYTES = 150
+_TITLE_SEPARATOR_BYTES = 20
 """The bytes that apprise adds when it merges the title into the body."""
 
 
-def notify(addresses: Secret, night: Night) -> None:
+def notify(addresses: Secret, nightly_run: Night) -> None:
     """Send the outcome of a nightly run to every address. Raises ``NotDelivered``."""
-    raise_for(announce(listed(addresses), night))
+    raise_for(announce(listed(addresses), nightly_run))
 
 
 def send(
@@ -42,16 +42,19 @@ def send(
 def listed(addresses: Secret) -> list[Secret]:
     """Split a secret into numbered addresses, skipping # comment lines. Raises ``NotDelivered``."""
     lines = [line.strip() for line in addresses.reveal().lstrip("\ufeff").splitlines()]
-    found = [each for line in lines if not line.startswith("#") for each in line.split()]
-    if not found:
+    urls = [url for line in lines if not line.startswith("#") for url in line.split()]
+    if not urls:
         raise NotDelivered(f"there is no address in {addresses.name}")
-    return [Secret(f"address {number} in {addresses.name}", each) for number, each in enumerate(found, 1)]
+    return [Secret(f"address {number} in {addresses.name}", url) for number, url in enumerate(urls, 1)]
 
 
-def announce(addresses: Iterable[Secret], night: Night) -> Mapping[Secret, str]:
+def announce(addresses: Iterable[Secret], nightly_run: Night) -> Mapping[Secret, str]:
     """Send a nightly run's outcome, and return an error message for each address that failed."""
     return _send_all(
-        addresses, night.title, night.text, _KINDS.get(night.outcome, apprise.NotifyType.WARNING)
+        addresses,
+        nightly_run.title,
+        nightly_run.text,
+        _KINDS.get(nightly_run.outcome, apprise.NotifyType.WARNING),
     )
 
 
@@ -69,9 +72,11 @@ def _send_all(
     # Disable apprise's threads, which would delay this process's exit. Disable redirects too: the GET that replaces
     # the POST would count as a delivery.
     asset = apprise.AppriseAsset(async_mode=False, service_timeout=0, http_redirects=False)
-    services = {each: apprise.Apprise.instantiate(each.reveal(), asset=asset) for each in addresses}
+    services = {
+        recipient: apprise.Apprise.instantiate(recipient.reveal(), asset=asset) for recipient in addresses
+    }
 
-    def failure(address: Secret) -> str:
+    def try_send(address: Secret) -> str:
         service = services[address]
         if service is None:
             return f"apprise does not know the kind of {address.name}"
@@ -81,40 +86,44 @@ def _send_all(
         return f"{address.name} did not accept the message"
 
     with ThreadPoolExecutor(max(len(services), 1)) as pool:
-        return {each: why for each, why in zip(services, pool.map(failure, services), strict=True) if why}
+        return {
+            recipient: error
+            for recipient, error in zip(services, pool.map(try_send, services), strict=True)
+            if error
+        }
 
 
 def _send(service: apprise.NotifyBase, title: str, body: str, kind: apprise.NotifyType) -> bool:
     if not service.retry:  # apprise retries only the recipients that failed
-        again = Retry.from_int(delivery.AGAIN)
-        service.retry, service.wait = again.total or 0, 2 * again.backoff_factor
+        policy = Retry.from_int(delivery.AGAIN)
+        service.retry, service.wait = policy.total or 0, 2 * policy.backoff_factor
     if service.verify_certificate is True:
         service.verify_certificate = delivery.authorities()  # pyright: ignore[reportAttributeAccessIssue] - as in requests
     if service.overflow_mode == apprise.OverflowMode.UPSTREAM:
         service.overflow_mode = apprise.OverflowMode.TRUNCATE
-    title, body = _fitted(service, messages.inert(title), messages.inert(body))
-    one = apprise.Apprise(service, asset=service.asset)
+    title, body = _truncate_for_service(service, messages.inert(title), messages.inert(body))
+    notifier = apprise.Apprise(service, asset=service.asset)
     # apprise escapes a text for the service only if it is told that it is plain.
     plain = apprise.NotifyFormat.TEXT
     return bool(
-        delivery.bounded(lambda: one.notify(title=title, body=body, notify_type=kind, body_format=plain))
+        delivery.bounded(lambda: notifier.notify(title=title, body=body, notify_type=kind, body_format=plain))
     )
 
 
-def _fitted(service: apprise.NotifyBase, title: str, body: str) -> tuple[str, str]:
+def _truncate_for_service(service: apprise.NotifyBase, title: str, body: str) -> tuple[str, str]:
     """Truncate the message before it is escaped. apprise truncates afterwards, even inside a tag."""
-    shown = service.resolve_format(apprise.NotifyFormat.TEXT)
+    output_format = service.resolve_format(apprise.NotifyFormat.TEXT)
 
-    def size(said: str) -> int:
-        escaped = convert_between(apprise.NotifyFormat.TEXT, shown, said)
-        return messages.in_bytes(service.dialect_convert(escaped, shown))
+    def size(message: str) -> int:
+        escaped = convert_between(apprise.NotifyFormat.TEXT, output_format, message)
+        return messages.in_bytes(service.dialect_convert(escaped, output_format))
 
-    limit = min(service.body_maxlen, _LONGEST)
+    limit = min(service.body_maxlen, _MAX_BODY_BYTES)
     if service.title_maxlen > 0:
-        title = messages.shortened(title, min(service.title_maxlen, _LONGEST_TITLE))
+        title = messages.shortened(title, min(service.title_maxlen, _MAX_TITLE_BYTES))
     elif body.startswith(title):
         title = ""  # the service has no titles, and would show the first line twice
     if title and (service.title_maxlen <= 0 or service.overflow_amalgamate_title):
         title = messages.shortened(title, limit // 3, size)
-        limit -= size(title) + _JOINT
+        limit -= size(title) + _TITLE_SEPARATOR_BYTES
     return title, messages.fitted(body, limit, size)

@@ -43,7 +43,7 @@ class Shard:
     @property
     def others(self) -> tuple[Shard, ...]:
         """The shards that run scenarios."""
-        return tuple(replace(self, number=each) for each in range(1, self.of + 1))
+        return tuple(replace(self, number=number) for number in range(1, self.of + 1))
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +97,7 @@ class Order:
 
     def key(self, name: str) -> Secret:
         """Read the named secret from ``[credentials]``. Raises ``Problem``."""
-        return secret(self.inventory, name, _not_in_the_cluster)
+        return secret(self.inventory, name, _reject_cluster_secret)
 
     def arguments(self, out: Path) -> list[str]:
         """Return the options shared by all pytest sessions of this nightly run."""
@@ -126,7 +126,7 @@ class Order:
 
     def preflight(self) -> tuple[str, ...]:
         """Test the run's prerequisites, and return a message for each missing one. Raises like ``admit``."""
-        return self.admit() or (() if self.is_lab else tuple(self._missing()))
+        return self.admit() or (() if self.is_lab else tuple(self._find_missing_prerequisites()))
 
     def admit(self) -> tuple[str, ...]:
         """Check whether the run may start. Return the error if the cluster is unreachable.
@@ -141,8 +141,8 @@ class Order:
             return ()
         try:
             target = self.provider.attach()
-        except WrongCluster as wrong:
-            raise Refused(wrong.says) from wrong
+        except WrongCluster as error:
+            raise Refused(error.says) from error
         except Problem as problem:
             # An unreachable cluster is a finding of the run.
             return (problem.says,)
@@ -153,13 +153,13 @@ class Order:
                 raise Refused(f"{problem.says}: {problem.change}") from problem
         return ()
 
-    def _missing(self) -> Iterator[str]:
-        collecting = Collecting(self.inventory, self.file, *PROFILES[self.tier])
-        tried = checks.run(self.inventory)
-        specification = collecting.result()
-        for one in tried:
-            if one.wrong and one.check.lost(specification):
-                yield f"{one.check.name} is missing: {one.wrong}."
+    def _find_missing_prerequisites(self) -> Iterator[str]:
+        collector = Collecting(self.inventory, self.file, *PROFILES[self.tier])
+        results = checks.run(self.inventory)
+        specification = collector.result()
+        for result in results:
+            if result.wrong and result.check.lost(specification):
+                yield f"{result.check.name} is missing: {result.wrong}."
 
 
 def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inventory:
@@ -178,5 +178,5 @@ def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inve
     return directed(inventory, context=context)
 
 
-def _not_in_the_cluster(_namespace: str, name: str) -> NoReturn:
+def _reject_cluster_secret(_namespace: str, name: str) -> NoReturn:
     raise Problem(f"the Secret {name} is in the cluster, which may be down", "use a file or a variable")

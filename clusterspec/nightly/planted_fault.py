@@ -35,7 +35,7 @@ class Plan:
     @property
     def tests(self) -> tuple[str, ...]:
         """The tests to run."""
-        return tuple(each.node for each in (*self.turned, *self.witnesses))
+        return tuple(scenario.node for scenario in (*self.turned, *self.witnesses))
 
 
 def planned(faults: Iterable[Fault], day: date, green: Judged, target: Target) -> Plan | None:
@@ -43,20 +43,24 @@ def planned(faults: Iterable[Fault], day: date, green: Judged, target: Target) -
 
     Only conformance scenarios count, since the others disrupt the cluster themselves.
     """
-    known = sorted(faults, key=lambda fault: fault.slug)
-    first = day.toordinal() % len(known) if known else 0
-    observing = sorted(filter(_observes, green.results), key=lambda each: each.scenario.seconds)
-    for fault in (*known[first:], *known[:first]):
-        turned = [each.scenario for each in observing if fault.turns(name_of(each.scenario))]
-        spared = [
-            each.scenario for each in observing if not fault.alone and fault.must_pass(name_of(each.scenario))
+    sorted_faults = sorted(faults, key=lambda fault: fault.slug)
+    start_index = day.toordinal() % len(sorted_faults) if sorted_faults else 0
+    passing = sorted(
+        filter(_is_passing_conformance, green.results), key=lambda result: result.scenario.seconds
+    )
+    for fault in (*sorted_faults[start_index:], *sorted_faults[:start_index]):
+        detectors = [result.scenario for result in passing if fault.turns(name_of(result.scenario))]
+        controls = [
+            result.scenario
+            for result in passing
+            if not fault.alone and fault.must_pass(name_of(result.scenario))
         ]
-        if turned and _possible(fault, target):
-            return Plan(fault, tuple(turned[:OBSERVERS]), tuple(spared[:WITNESSES]))
+        if detectors and _can_inject(fault, target):
+            return Plan(fault, tuple(detectors[:OBSERVERS]), tuple(controls[:WITNESSES]))
     return None
 
 
-def _possible(fault: Fault, target: Target) -> bool:
+def _can_inject(fault: Fault, target: Target) -> bool:
     """Whether the fault can be injected now; changes nothing."""
     try:
         if fault.kind.available(target) is not None:
@@ -67,23 +71,25 @@ def _possible(fault: Fault, target: Target) -> bool:
     return True
 
 
-def _observes(result: Result) -> bool:
+def _is_passing_conformance(result: Result) -> bool:
     return result.verdict is Verdict.PASS and "conformance" in result.scenario.tags
 
 
 def unseen(plan: Plan, run: Run) -> Sequence[str]:
     """Return error messages for scenarios that missed the fault and for controls that did not pass."""
-    verdicts = {each.id: each.verdict for each in run.scenarios}
-    blind = [each.id for each in plan.turned if verdicts.get(each.id) not in _NOTICED]
-    hit = [each.id for each in plan.witnesses if verdicts.get(each.id) is not Verdict.PASS]
-    said = (
-        [f"The fault {plan.fault.slug} was injected, but not detected by {text.listed(blind)}."]
-        if blind
+    verdicts = {scenario.id: scenario.verdict for scenario in run.scenarios}
+    undetected = [scenario.id for scenario in plan.turned if verdicts.get(scenario.id) not in _NOTICED]
+    failed_controls = [
+        scenario.id for scenario in plan.witnesses if verdicts.get(scenario.id) is not Verdict.PASS
+    ]
+    errors = (
+        [f"The fault {plan.fault.slug} was injected, but not detected by {text.listed(undetected)}."]
+        if undetected
         else []
     )
-    said += (
-        [f"The fault {plan.fault.slug} should not affect {text.listed(hit)}, which did not pass."]
-        if hit
+    errors += (
+        [f"The fault {plan.fault.slug} should not affect {text.listed(failed_controls)}, which did not pass."]
+        if failed_controls
         else []
     )
-    return said
+    return errors

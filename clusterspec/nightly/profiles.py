@@ -14,10 +14,10 @@ PROFILES: Mapping[str, tuple[str, ...]] = {
 """The options that select the scenarios of each profile."""
 FREQUENT = ("readonly", "smoke", "next-node")
 """The profiles that may run many times a day. The others order certificates, which CAs rate-limit."""
-_WITHIN = {"conformance": ("smoke", "readonly"), "all": ("smoke", "readonly", "conformance")}
+_INCLUDED_PROFILES = {"conformance": ("smoke", "readonly"), "all": ("smoke", "readonly", "conformance")}
 """The smaller profiles that each profile includes."""
 
 
 def covered(profile: str) -> tuple[str, ...]:
     """Return a profile together with the profiles that it includes."""
-    return (*_WITHIN.get(profile, ()), profile)
+    return (*_INCLUDED_PROFILES.get(profile, ()), profile)

@@ -27,27 +27,27 @@ def publication(out: Path, run_id: str, pages: Path | None) -> Iterator[str]:
             continue
         if not content.rstrip().endswith(_ENDS[Path(name).suffix]):
             yield f"The report {name} is truncated: it has {len(content)} bytes."
-        elif name == store.RESULTS_FILE and (found := _run_of(content)) != run_id:
-            yield f"The report {name} belongs to the run {found}."
+        elif name == store.RESULTS_FILE and (actual_run_id := _read_run_id(content)) != run_id:
+            yield f"The report {name} belongs to the run {actual_run_id}."
         else:
-            yield from _shown(name, content, [out, *([pages] if pages else [])])
+            yield from _copy_and_verify(name, content, [out, *([pages] if pages else [])])
 
 
-def _run_of(content: bytes) -> str:
+def _read_run_id(content: bytes) -> str:
     try:
         return str(json.loads(content)["run_id"])
     except (LookupError, TypeError, ValueError):
         return "unknown"
 
 
-def _shown(name: str, content: bytes, places: list[Path]) -> Iterator[str]:
+def _copy_and_verify(name: str, content: bytes, folders: list[Path]) -> Iterator[str]:
     """Write the document where it differs, and read it back: a full disk or share may keep only a part."""
-    for place in places:
-        file = place / name
+    for folder in folders:
+        file = folder / name
         try:
             if not file.is_file() or file.read_bytes() != content:
                 atomic.write(file, content)
             if file.read_bytes() != content:
-                yield f"The report {name} in {place} differs from what was written."
+                yield f"The report {name} in {folder} differs from what was written."
         except OSError as problem:
-            yield f"The report {name} could not be written to {place}: {problem.strerror}."
+            yield f"The report {name} could not be written to {folder}: {problem.strerror}."

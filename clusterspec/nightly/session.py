@@ -15,14 +15,14 @@ from clusterspec import paths, suites, text
 
 GRACE = 900.0
 """Seconds that a run has after its deadline, to restore what it broke and to write its report."""
-_VERDICTS = frozenset({0, 1})
+_VERDICT_EXIT_CODES = frozenset({0, 1})
 _REASONS = {
     2: "it was interrupted",
     3: "pytest itself failed",
     4: "pytest refused to start; the log has the reason",
     5: "no scenario was collected",
 }
-_NARROWING = ("PYTEST_ADDOPTS", "PYTEST_PLUGINS")
+_IGNORED_VARIABLES = ("PYTEST_ADDOPTS", "PYTEST_PLUGINS")
 """Environment variables that could make a run skip scenarios silently."""
 
 
@@ -39,10 +39,12 @@ class Ended:
         """Why the run has no verdict; "" if it has one."""
         if self.late:
             return f"The run had not ended after {text.duration(self.within)}, its deadline."
-        if self.code in _VERDICTS:
+        if self.code in _VERDICT_EXIT_CODES:
             return ""
-        ended = f"it was ended by {signal.Signals(-self.code).name}" if self.code < 0 else ""
-        return f"The run has no verdict: {ended or _REASONS.get(self.code, f'exit status {self.code}')}."
+        signal_reason = f"it was ended by {signal.Signals(-self.code).name}" if self.code < 0 else ""
+        return (
+            f"The run has no verdict: {signal_reason or _REASONS.get(self.code, f'exit status {self.code}')}."
+        )
 
 
 def run(arguments: Sequence[str], root: Path, within: float) -> Ended:
@@ -50,13 +52,15 @@ def run(arguments: Sequence[str], root: Path, within: float) -> Ended:
 
     root: a checkout, the installed package, or the user's suite.
     """
-    configured = root != paths.PACKAGE and not suites.is_own(root)
+    is_checkout = root != paths.PACKAGE and not suites.is_own(root)
     pytest = (
-        [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"] if configured else suites.pytest_command()
+        [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"] if is_checkout else suites.pytest_command()
     )
     command = [*pytest, *arguments]
-    environment = {name: value for name, value in os.environ.items() if name not in _NARROWING}
-    with _own_group(subprocess.Popen(command, cwd=root, env=environment, start_new_session=True)) as process:
+    environment = {name: value for name, value in os.environ.items() if name not in _IGNORED_VARIABLES}
+    with _kill_group_on_exit(
+        subprocess.Popen(command, cwd=root, env=environment, start_new_session=True)
+    ) as process:
         try:
             return Ended(process.wait(max(within, 0.0)))
         except subprocess.TimeoutExpired:
@@ -67,7 +71,7 @@ def run(arguments: Sequence[str], root: Path, within: float) -> Ended:
 
 
 @contextlib.contextmanager
-def _own_group(process: subprocess.Popen[bytes]) -> Generator[subprocess.Popen[bytes]]:
+def _kill_group_on_exit(process: subprocess.Popen[bytes]) -> Generator[subprocess.Popen[bytes]]:
     """Kill the process group on exit. An interrupted run first gets time to undo its disruptions."""
     try:
         yield process

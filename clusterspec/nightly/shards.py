@@ -28,11 +28,11 @@ from clusterspec.reports import codec, merging, store
 from clusterspec.state import atomic
 from clusterspec.state.formats import Format, Newer, Unreadable
 
-_ALONE = "bootstrap or disruptive"
+_UNSHARDED_MARKERS = "bootstrap or disruptive"
 """Scenarios that are never sharded. Shard 0 runs them after all other shards have finished."""
-_LOOK = 2.0
+_POLL_SECONDS = 2.0
 """The interval between polls for shard results, in seconds."""
-_LEFT = "left.json"
+_RESULT_FILE = "left.json"
 FORMAT = Format("result of a shard")
 
 
@@ -45,127 +45,148 @@ class Left:
     schema: int = FORMAT.version
 
 
-def run(order: Order, shard: Shard) -> Judgement:
+def run(config: Order, shard: Shard) -> Judgement:
     """Run one shard of the scenarios once.
 
     An interrupted shard writes no result, and may be run again. Raises ``Refused``.
     """
-    folder = _folder(order, shard)
+    folder = _get_folder(config, shard)
     try:
-        order.admit()
+        config.admit()
         # These options do not narrow the selection by themselves.
-        how = (f"--durations-path={_durations(order, shard)}", "--splitting-algorithm=least_duration")
-        within, turn = order.inventory.nightly.deadline, order.drills_in_turn(shard.night)
-        found = specification(replace(order, out=folder), within, _divided(order, shard), (*how, *turn))
+        split_options = (
+            f"--durations-path={_prepare_durations(config, shard)}",
+            "--splitting-algorithm=least_duration",
+        )
+        within, restore_options = config.inventory.nightly.deadline, config.drills_in_turn(shard.night)
+        evaluation = specification(
+            replace(config, out=folder),
+            within,
+            _build_selection(config, shard),
+            (*split_options, *restore_options),
+        )
     except Refused as refused:
-        _leave(folder, without_record([text.sentence(str(refused))]))
+        _write_result(folder, without_record([text.sentence(str(refused))]))
         raise
     except Problem as problem:
-        found = without_record([text.sentence(str(problem))])
+        evaluation = without_record([text.sentence(str(problem))])
     except Exception as error:  # noqa: BLE001 - every error must be reported to the user
-        found = without_record([text.sentence(f"The shard crashed: {type(error).__name__}: {error}")])
-    _leave(folder, found)
-    return found
+        evaluation = without_record([text.sentence(f"The shard crashed: {type(error).__name__}: {error}")])
+    _write_result(folder, evaluation)
+    return evaluation
 
 
-def joined(order: Order, end: Shard, within: float) -> Judgement:
+def joined(config: Order, coordinator: Shard, within: float) -> Judgement:
     """Wait for all shards, run the unsharded scenarios, and evaluate everything as one run.
 
     ``within`` is the total time limit in seconds. A shard that misses it is reported and makes the outcome unknown.
     """
-    begun = time.monotonic()
-    missing = _missing(order, end, within)
-    left = {each: _read(_folder(order, each)) for each in end.others if each not in missing}
-    blind = [f"{each} is missing: it had not ended after {text.duration(within)}." for each in missing]
-    blind += [f"{each}: {why}" for each, one in left.items() for why in one.blind]
-    if order.tier == "all" and not missing:
-        rest = within - (time.monotonic() - begun)
-        turn = order.drills_in_turn(end.night)
-        alone = specification(replace(order, out=_folder(order, end)), rest, ("-m", _ALONE), turn)
-        left[end] = Left(alone.run.id if alone.run else "", alone.blind)
-        blind += alone.blind
-    return _merged(order, end, left, blind)
+    started = time.monotonic()
+    missing = _wait_for_shards(config, coordinator, within)
+    results = {
+        shard: _read_result(_get_folder(config, shard))
+        for shard in coordinator.others
+        if shard not in missing
+    }
+    errors = [f"{shard} is missing: it had not ended after {text.duration(within)}." for shard in missing]
+    errors += [f"{shard}: {reason}" for shard, result in results.items() for reason in result.blind]
+    if config.tier == "all" and not missing:
+        remaining_seconds = within - (time.monotonic() - started)
+        restore_options = config.drills_in_turn(coordinator.night)
+        unsharded = specification(
+            replace(config, out=_get_folder(config, coordinator)),
+            remaining_seconds,
+            ("-m", _UNSHARDED_MARKERS),
+            restore_options,
+        )
+        results[coordinator] = Left(unsharded.run.id if unsharded.run else "", unsharded.blind)
+        errors += unsharded.blind
+    return _merge_runs(config, coordinator, results, errors)
 
 
-def _missing(order: Order, end: Shard, within: float) -> list[Shard]:
+def _wait_for_shards(config: Order, coordinator: Shard, within: float) -> list[Shard]:
     """Wait for every shard's result, and return the shards that did not finish in time."""
 
-    def running() -> list[Shard]:
-        return [each for each in end.others if not (_folder(order, each) / _LEFT).exists()]
+    def list_unfinished() -> list[Shard]:
+        return [
+            shard for shard in coordinator.others if not (_get_folder(config, shard) / _RESULT_FILE).exists()
+        ]
 
     try:
         return eventually(
-            running,
-            lambda left: not left,
+            list_unfinished,
+            lambda unfinished: not unfinished,
             expected="all shards have ended",
-            timeouts=Timeouts(within=max(within, 0.0), every=_LOOK),
+            timeouts=Timeouts(within=max(within, 0.0), every=_POLL_SECONDS),
         )
     except NeverHappened:
-        return running()
+        return list_unfinished()
 
 
-def _merged(order: Order, end: Shard, left: Mapping[Shard, Left], blind: list[str]) -> Judgement:
-    parts, broken_off = dict[Path, str](), list[Path]()
-    for shard in (*end.others, end):
+def _merge_runs(
+    config: Order, coordinator: Shard, results: Mapping[Shard, Left], errors: list[str]
+) -> Judgement:
+    parts, interrupted_runs = dict[Path, str](), list[Path]()
+    for shard in (*coordinator.others, coordinator):
         # For a shard that did not finish, use whatever its last run recorded.
-        runs = store.folders(_folder(order, shard))
-        last = left[shard].run if shard in left else next((each.name for each in runs), "")
-        selection = " ".join(_divided(order, shard) if shard.number else ("-m", _ALONE))
-        parts |= {each: selection for each in runs if each.name == last}
-        broken_off += [each for each in runs if each.name != last]
+        runs = store.folders(_get_folder(config, shard))
+        last = results[shard].run if shard in results else next((folder.name for folder in runs), "")
+        selection = " ".join(_build_selection(config, shard) if shard.number else ("-m", _UNSHARDED_MARKERS))
+        parts |= {folder: selection for folder in runs if folder.name == last}
+        interrupted_runs += [folder for folder in runs if folder.name != last]
     if not parts:
-        return without_record([*blind, "No shard left a record."])
-    tier = " ".join(PROFILES[order.tier])
+        return without_record([*errors, "No shard left a record."])
+    tier = " ".join(PROFILES[config.tier])
     try:
-        merged = merging.merge(order.out, parts, tier, broken_off=broken_off)
+        merged = merging.merge(config.out, parts, tier, broken_off=interrupted_runs)
     except store.UnreadableRun as problem:
-        return without_record([*blind, text.sentence(str(problem))])
-    _forget_others(order, end)
-    return concluded(merged, blind, tier, needs_pins=order.own_pins is None)
+        return without_record([*errors, text.sentence(str(problem))])
+    _remove_old_shards(config, coordinator)
+    return concluded(merged, errors, tier, needs_pins=config.own_pins is None)
 
 
-def _divided(order: Order, shard: Shard) -> tuple[str, ...]:
+def _build_selection(config: Order, shard: Shard) -> tuple[str, ...]:
     """The options of pytest and pytest-split that select the scenarios of a shard."""
-    together = " and ".join([*PROFILES[order.tier][1:], f"not ({_ALONE})"])
-    return ("-m", together, "--splits", str(shard.of), "--group", str(shard.number))
+    markers = " and ".join([*PROFILES[config.tier][1:], f"not ({_UNSHARDED_MARKERS})"])
+    return ("-m", markers, "--splits", str(shard.of), "--group", str(shard.number))
 
 
-def _durations(order: Order, shard: Shard) -> Path:
+def _prepare_durations(config: Order, shard: Shard) -> Path:
     """The file with the seconds of each test in the last run. The first shard writes it for all."""
-    night = _folder(order, shard).parent
-    file, own = night / "durations.json", night / f"durations-{shard.number}.json"
+    shards_dir = _get_folder(config, shard).parent
+    file, temporary = shards_dir / "durations.json", shards_dir / f"durations-{shard.number}.json"
     if not file.exists():
         seconds: dict[str, float] = {}
         with suppress(store.UnreadableRun):
-            last = store.load(next(iter(store.folders(order.out)), order.out))
-            seconds = {each.node: each.seconds for each in last.scenarios if each.seconds}
-        atomic.write(own, json.dumps(seconds).encode())
+            last = store.load(next(iter(store.folders(config.out)), config.out))
+            seconds = {scenario.node: scenario.seconds for scenario in last.scenarios if scenario.seconds}
+        atomic.write(temporary, json.dumps(seconds).encode())
         with suppress(FileExistsError):
-            os.link(own, file)
+            os.link(temporary, file)
     return file
 
 
-def _folder(order: Order, shard: Shard) -> Path:
-    return order.out / "shards" / shard.night / str(shard.number)
+def _get_folder(config: Order, shard: Shard) -> Path:
+    return config.out / "shards" / shard.night / str(shard.number)
 
 
-def _leave(folder: Path, found: Judgement) -> None:
-    left = Left(found.run.id if found.run else "", found.blind)
-    FORMAT.write(folder / _LEFT, codec.to_json(left))
+def _write_result(folder: Path, evaluation: Judgement) -> None:
+    result = Left(evaluation.run.id if evaluation.run else "", evaluation.blind)
+    FORMAT.write(folder / _RESULT_FILE, codec.to_json(result))
 
 
-def _read(folder: Path) -> Left:
+def _read_result(folder: Path) -> Left:
     try:
-        return FORMAT.read(folder / _LEFT, lambda document: codec.from_json(Left, document))
+        return FORMAT.read(folder / _RESULT_FILE, lambda document: codec.from_json(Left, document))
     except Newer:
         return Left(blind=("It has a newer version of clusterspec.",))
     except Unreadable as problem:
         return Left(blind=(text.sentence(f"Its result cannot be read: {problem.why}"),))
 
 
-def _forget_others(order: Order, end: Shard) -> None:
+def _remove_old_shards(config: Order, coordinator: Shard) -> None:
     """Remove the shard folders of earlier nightly runs."""
-    night = _folder(order, end).parent
-    for each in night.parent.iterdir():
-        if each != night:
-            shutil.rmtree(each, ignore_errors=True)
+    shards_dir = _get_folder(config, coordinator).parent
+    for folder in shards_dir.parent.iterdir():
+        if folder != shards_dir:
+            shutil.rmtree(folder, ignore_errors=True)

@@ -14,7 +14,7 @@ from clusterspec.inventory.errors import HAS_NO
 from clusterspec.reports.judge import PLANNED
 from clusterspec.runner import rows
 
-_OF_A_PROGRAM = "(out_of_reach.programs)"
+_MISSING_PROGRAM_SUFFIX = "(out_of_reach.programs)"
 
 
 def best(inventory: Inventory) -> tuple[str, int] | None:
@@ -24,23 +24,27 @@ def best(inventory: Inventory) -> tuple[str, int] | None:
     that some scenarios need.
     """
     unmet = cache(partial(needs.unmet, inventory))
-    alone = Counter(reasons[0] for wanted in _needs(inventory) if len(reasons := unmet(wanted)) == 1)
-    for reason, number in alone.most_common():
-        if reason.startswith(HAS_NO) or reason.endswith(_OF_A_PROGRAM):
+    sole_blockers = Counter(
+        reasons[0]
+        for requirements in _iter_requirements(inventory)
+        if len(reasons := unmet(requirements)) == 1
+    )
+    for reason, number in sole_blockers.most_common():
+        if reason.startswith(HAS_NO) or reason.endswith(_MISSING_PROGRAM_SUFFIX):
             return reason.removesuffix("."), number
     return None
 
 
-def _needs(inventory: Inventory) -> Iterator[tuple[str, ...]]:
+def _iter_requirements(inventory: Inventory) -> Iterator[tuple[str, ...]]:
     for file in sorted(suites.Suite(paths.ROOT).features.rglob("*.feature")):
         feature = FeatureParser(str(file.parent), file.name).parse()
         for scenario in feature.scenarios.values():
-            for tags, row in _rows(scenario, inventory):
+            for tags, row in _iter_rows(scenario, inventory):
                 if "conformance" in tags and PLANNED not in tags:
                     yield needs.declared(tags, row)
 
 
-def _rows(scenario: ScenarioTemplate, inventory: Inventory) -> Iterator[tuple[set[str], dict[str, str]]]:
+def _iter_rows(scenario: ScenarioTemplate, inventory: Inventory) -> Iterator[tuple[set[str], dict[str, str]]]:
     """Yield the tags and values of each example row. A plain scenario has one row without values."""
     tags = scenario.tags | scenario.feature.tags | (scenario.rule.tags if scenario.rule else set[str]())
     if not scenario.examples:

@@ -27,7 +27,7 @@ from clusterspec.provisioning.power import CommandPower
 from clusterspec.rbac import Right
 from clusterspec.text import listed
 
-_SECONDS = 8.0
+_TIMEOUT_SECONDS = 8.0
 _API = "the Kubernetes API"
 _STAGING = "acme-staging-v02.api.letsencrypt.org"
 
@@ -65,7 +65,7 @@ class Denied(Exception):
     """The kubeconfig's user lacks these permissions."""
 
     def __init__(self, rights: frozenset[str]) -> None:
-        names = {each.partition(" in ")[0] for each in rights}
+        names = {permission.partition(" in ")[0] for permission in rights}
         super().__init__(f"the API server denies {listed(sorted(names))}")
         self.rights = rights
 
@@ -81,12 +81,12 @@ class Result:
 
 def run(inventory: Inventory) -> tuple[Result, ...]:
     """Run all checks. Omit the results of checks that depend on a failed one."""
-    results = at_once(_result, tuple(_checks(inventory)))
+    results = at_once(_run_check, tuple(_build_checks(inventory)))
     broken = {check.name for check, result in results.items() if result.wrong}
     return tuple(result for check, result in results.items() if check.after not in broken)
 
 
-def _result(check: Check) -> Result:
+def _run_check(check: Check) -> Result:
     try:
         check.attempt()
     except Problem as problem:
@@ -100,37 +100,39 @@ def _result(check: Check) -> Result:
     return Result(check)
 
 
-def _checks(inventory: Inventory) -> Iterator[Check]:
-    places = vantages.open_all(inventory)
+def _build_checks(inventory: Inventory) -> Iterator[Check]:
+    vantage_points = vantages.open_all(inventory)
     yield Check(_API, ExistingProvider(inventory).check, uses=frozenset({"api", "target"}))
-    yield from _places(inventory, places)
+    yield from _build_vantage_checks(inventory, vantage_points)
     if inventory.acme and inventory.acme.chosen.host == _STAGING and not inventory.acme.chosen.roots:
         yield Check(
             "the root CAs of the staging environment",
-            _trusts_staging,
+            _require_staging_ca,
             f"save them from letsencrypt.org/docs/staging-environment, as acme.{inventory.acme.environment}.roots",
             uses=frozenset({"acme"}),
         )
     for program in PROGRAMS:
-        if program.place in places and program.when(inventory):
-            yield _program(program, places[program.place])
+        if program.place in vantage_points and program.when(inventory):
+            yield _build_program_check(program, vantage_points[program.place])
     try:
-        api = Api(credentials.access(inventory).path, places["workstation"], timeout=_SECONDS / 2)
+        api = Api(
+            credentials.access(inventory).path, vantage_points["workstation"], timeout=_TIMEOUT_SECONDS / 2
+        )
     except (Problem, CannotObserve):
         return  # the first check already reports this
-    yield from _credentials(inventory, api)
-    for (manifest, role), wanted in _roles().items():
+    yield from _build_credential_checks(inventory, api)
+    for (manifest, role), permissions in _group_permissions().items():
         yield Check(
             f"the permissions of {role} for -m {manifest}",
-            partial(_permitted, api, wanted),
+            partial(_require_permissions, api, permissions),
             f"bind this role to the kubeconfig's user: `clusterspec report rights --profile={manifest}` prints it",
-            rights=wanted,
+            rights=permissions,
             after=_API,
         )
     if inventory.probe:
         yield Check(
             "the probe pods",
-            partial(_probe_pods, inventory, api),
+            partial(_require_probe_pods, inventory, api),
             "install the DaemonSet of [probe]: its manifest is in inventories/README.md",
             without=replace(inventory, probe=None),
             after=_API,
@@ -143,46 +145,50 @@ def _checks(inventory: Inventory) -> Iterator[Check]:
         )
 
 
-def _trusts_staging() -> None:
-    if not any("(STAGING)" in str(one["subject"]) for one in tls.trusting(None).get_ca_certs()):
+def _require_staging_ca() -> None:
+    if not any(
+        "(STAGING)" in str(certificate["subject"]) for certificate in tls.trusting(None).get_ca_certs()
+    ):
         raise FileNotFoundError("this machine does not trust them, so no website can be verified")
 
 
-def _places(inventory: Inventory, places: dict[str, Vantage]) -> Iterator[Check]:
-    for name, place in places.items():
+def _build_vantage_checks(inventory: Inventory, vantage_points: dict[str, Vantage]) -> Iterator[Check]:
+    for name, vantage in vantage_points.items():
         spec = inventory.vantages[name]  # pyright: ignore[reportArgumentType] - the same names
         if spec.kind != "local":
             others = {key: value for key, value in inventory.vantages.items() if key != name}
             yield Check(
-                place.name,
-                partial(_reach, place, forwards=spec.kind == "ssh"),
+                vantage.name,
+                partial(_test_vantage, vantage, forwards=spec.kind == "ssh"),
                 f"correct [vantages.{name}], or the ssh server there",
                 without=replace(inventory, vantages=others),
             )
 
 
-def _reach(place: Vantage, *, forwards: bool) -> None:
+def _test_vantage(vantage: Vantage, *, forwards: bool) -> None:
     """Run a program at a vantage point. For SSH, also test that the server forwards connections."""
-    place.run(["true"], timeout=_SECONDS)
+    vantage.run(["true"], timeout=_TIMEOUT_SECONDS)
     if forwards:
-        place.dial("127.0.0.1", 22, timeout=_SECONDS / 2).close()
+        vantage.dial("127.0.0.1", 22, timeout=_TIMEOUT_SECONDS / 2).close()
 
 
-def _program(program: Program, place: Vantage) -> Check:
+def _build_program_check(program: Program, vantage: Vantage) -> Check:
     def find() -> None:
-        done = place.run(["sh", "-c", f"command -v {shlex.quote(program.name)}"], timeout=_SECONDS)
-        if done.returncode:
-            raise Problem(f"it is not installed on {place.name}", f"install {program.package} there")
+        process = vantage.run(
+            ["sh", "-c", f"command -v {shlex.quote(program.name)}"], timeout=_TIMEOUT_SECONDS
+        )
+        if process.returncode:
+            raise Problem(f"it is not installed on {vantage.name}", f"install {program.package} there")
 
     return Check(
-        f"{program.name} on {place.name}",
+        f"{program.name} on {vantage.name}",
         find,
         uses=program.uses,
-        after=place.name,
+        after=vantage.name,
     )
 
 
-def _credentials(inventory: Inventory, api: Api) -> Iterator[Check]:
+def _build_credential_checks(inventory: Inventory, api: Api) -> Iterator[Check]:
     for name, credential in inventory.credentials.items():
         if name != inventory.cluster.kubeconfig:
             others = {key: value for key, value in inventory.credentials.items() if key != name}
@@ -195,34 +201,36 @@ def _credentials(inventory: Inventory, api: Api) -> Iterator[Check]:
             )
 
 
-def _roles() -> Mapping[tuple[str, str], frozenset[str]]:
+def _group_permissions() -> Mapping[tuple[str, str], frozenset[str]]:
     """Group the recorded permissions by the smallest profile that needs them and by role.
 
     Secrets are omitted because they are tested as credentials, and non-resource URLs because every user may request
     them.
     """
-    recorded, found = rights.committed(), dict[tuple[str, str], frozenset[str]]()
-    known = frozenset[str]()
+    recorded, by_role = rights.committed(), dict[tuple[str, str], frozenset[str]]()
+    already_covered = frozenset[str]()
     for manifest in rights.PROFILES:
-        for each in sorted(rights.of_profile(recorded, manifest) - known):
-            right = Right.of(each)
+        for permission in sorted(rights.of_profile(recorded, manifest) - already_covered):
+            right = Right.of(permission)
             if right.role != rights.SECRETS and not right.resource.startswith("/"):
-                place = manifest, right.role
-                found[place] = found.get(place, frozenset()) | {each}
-        known |= rights.of_profile(recorded, manifest)
-    return found
+                key = manifest, right.role
+                by_role[key] = by_role.get(key, frozenset()) | {permission}
+        already_covered |= rights.of_profile(recorded, manifest)
+    return by_role
 
 
-def _permitted(api: Api, wanted: frozenset[str]) -> None:
-    def allowed(each: str) -> bool:
-        right = Right.of(each)
+def _require_permissions(api: Api, permissions: frozenset[str]) -> None:
+    def is_allowed(permission: str) -> bool:
+        right = Right.of(permission)
         return may(api, right.verb, right.resource, right.group)
 
-    if denied := {each for each, granted in at_once(allowed, wanted).items() if not granted}:
+    if denied := {
+        permission for permission, granted in at_once(is_allowed, permissions).items() if not granted
+    }:
         raise Denied(frozenset(denied))
 
 
-def _probe_pods(inventory: Inventory, api: Api) -> None:
-    found = vantages.probe_pods(api, inventory.probe) if inventory.probe else {}
-    if missing := [node.name for node in inventory.nodes if node.name not in found]:
+def _require_probe_pods(inventory: Inventory, api: Api) -> None:
+    pods = vantages.probe_pods(api, inventory.probe) if inventory.probe else {}
+    if missing := [node.name for node in inventory.nodes if node.name not in pods]:
         raise FileNotFoundError(f"none is ready on {', '.join(missing)}")

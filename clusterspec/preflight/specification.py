@@ -42,27 +42,27 @@ class Specification:
     @cached_property
     def unsupported(self) -> Mapping[str, str]:
         """The reason for each scenario that the inventory does not support."""
-        return self._unsupported(self.inventory)
+        return self._find_unsupported(self.inventory)
 
-    def _unsupported(self, inventory: Inventory) -> Mapping[str, str]:
+    def _find_unsupported(self, inventory: Inventory) -> Mapping[str, str]:
         capabilities = inventory.capabilities.granted()
         reasons = {
-            name: needs.forbidden(capabilities, one.requires) or needs.lacking(inventory, one.needs)
-            for name, one in self.scenarios.items()
+            name: needs.forbidden(capabilities, scenario.requires) or needs.lacking(inventory, scenario.needs)
+            for name, scenario in self.scenarios.items()
         }
         return {name: reason for name, reason in reasons.items() if reason}
 
     def lost(self, inventory: Inventory) -> frozenset[str]:
         """Return the scenarios that would become unsupported with this reduced inventory."""
-        return frozenset(self._unsupported(inventory).keys() - self.unsupported.keys())
+        return frozenset(self._find_unsupported(inventory).keys() - self.unsupported.keys())
 
     def using(self, names: Collection[str]) -> frozenset[str]:
         """Return the supported scenarios that use one of these fixtures, or have one of these needs."""
         supported = self.scenarios.keys() - self.unsupported.keys()
         return frozenset(
             name
-            for name, one in self.scenarios.items()
-            if name in supported and not {*one.uses, *one.needs}.isdisjoint(names)
+            for name, scenario in self.scenarios.items()
+            if name in supported and not {*scenario.uses, *scenario.needs}.isdisjoint(names)
         )
 
     def needing(self, rights: Collection[str]) -> frozenset[str]:
@@ -70,20 +70,20 @@ class Specification:
         recorded = {name: needed for profile in committed().values() for name, needed in profile.items()}
         return frozenset(
             name
-            for name, one in self.scenarios.items()
+            for name, scenario in self.scenarios.items()
             if name not in self.unsupported
-            and not ({*recorded.get(name.partition("[")[0], ())} - optional(one.tags)).isdisjoint(rights)
+            and not ({*recorded.get(name.partition("[")[0], ())} - optional(scenario.tags)).isdisjoint(rights)
         )
 
     def chapters(self, names: Iterable[str]) -> str:
         """Count scenarios by category, as in "dns (3 of 48), identity (all 112)"."""
-        every = Counter(one.chapter for one in self.scenarios.values())
-        found = Counter(self.scenarios[name].chapter for name in names)
+        totals = Counter(scenario.chapter for scenario in self.scenarios.values())
+        counts = Counter(self.scenarios[name].chapter for name in names)
         return ", ".join(
             f"{chapter} (all {number})"
-            if number == every[chapter]
-            else f"{chapter} ({number} of {every[chapter]})"
-            for chapter, number in sorted(found.items())
+            if number == totals[chapter]
+            else f"{chapter} ({number} of {totals[chapter]})"
+            for chapter, number in sorted(counts.items())
         )
 
 
@@ -105,20 +105,20 @@ class Collecting:
     def result(self) -> Specification:
         """Wait for the subprocess and return the specification. Raises Problem if collection failed."""
         with self._folder:
-            said, _ = self._process.communicate()
+            output, _ = self._process.communicate()
             if self._process.returncode or not self._file.exists():
-                raise Problem("the specification cannot be collected", said.strip()[-1000:])
-            found = json.loads(self._file.read_text(encoding="utf-8"))
+                raise Problem("the specification cannot be collected", output.strip()[-1000:])
+            collected = json.loads(self._file.read_text(encoding="utf-8"))
         return Specification(
             self._inventory,
             {
                 name: Needs(
-                    one["chapter"],
-                    tuple(one["needs"]),
-                    tuple(one["requires"]),
-                    frozenset(one["uses"]),
-                    tuple(one["tags"]),
+                    scenario["chapter"],
+                    tuple(scenario["needs"]),
+                    tuple(scenario["requires"]),
+                    frozenset(scenario["uses"]),
+                    tuple(scenario["tags"]),
                 )
-                for name, one in found.items()
+                for name, scenario in collected.items()
             },
         )

@@ -14,18 +14,18 @@ from clusterspec.text import counted
 
 Row = tuple[str, str, str, str]
 _COLUMNS = (Column(colours={"MISSING": "red"}), *map(Column, ("what", "scenarios that need it", "to do")))
-_CHANGES = {
+_ADVICE = {
     "the inventory has no": "add it to the inventory, if the cluster has it",
     "this target does not allow": "see [capabilities] in inventories/README.md",
 }
 """Advice for an unsupported scenario, keyed by the prefix of the reason."""
-_IN_A_PIPE = 100
+_DEFAULT_WIDTH = 100
 """The table width when output is not a terminal. Cells hold sentences, so they are always wrapped."""
 
 
 def needed(results: Iterable[Result], specification: Specification) -> tuple[Result, ...]:
     """Keep the results for prerequisites that a supported scenario uses or that the inventory names."""
-    return tuple(one for one in results if one.check.without or one.check.lost(specification))
+    return tuple(result for result in results if result.check.without or result.check.lost(specification))
 
 
 def rows(results: Iterable[Result], specification: Specification) -> Iterator[Row]:
@@ -38,8 +38,8 @@ def missing(results: Iterable[Result], specification: Specification) -> Iterator
     """Yield a row for each failed prerequisite."""
     for result in results:
         if result.wrong:
-            cost = specification.chapters(result.check.lost(specification)) or "none"
-            yield "MISSING", f"{result.check.name}: {result.wrong}", cost, result.change
+            blocked_scenarios = specification.chapters(result.check.lost(specification)) or "none"
+            yield "MISSING", f"{result.check.name}: {result.wrong}", blocked_scenarios, result.change
 
 
 def left_out_in_short(specification: Specification) -> list[str]:
@@ -53,20 +53,20 @@ def left_out_in_short(specification: Specification) -> list[str]:
 
 def left_out(specification: Specification) -> Iterator[Row]:
     """Yield a row for each reason for which the inventory does not support scenarios."""
-    for reason, names in _by_reason(specification.unsupported).items():
-        change = next((change for start, change in _CHANGES.items() if reason.startswith(start)), "")
+    for reason, names in _group_by_reason(specification.unsupported).items():
+        change = next((change for start, change in _ADVICE.items() if reason.startswith(start)), "")
         yield "left out", reason, specification.chapters(names), change
 
 
-def _by_reason(unsupported: Mapping[str, str]) -> Mapping[str, list[str]]:
-    found = dict[str, list[str]]()
+def _group_by_reason(unsupported: Mapping[str, str]) -> Mapping[str, list[str]]:
+    groups = dict[str, list[str]]()
     for name, reason in unsupported.items():
-        found.setdefault(reason, []).append(name)
-    return dict(sorted(found.items(), key=lambda one: -len(one[1])))
+        groups.setdefault(reason, []).append(name)
+    return dict(sorted(groups.items(), key=lambda entry: -len(entry[1])))
 
 
 def lines(table: Iterable[Row], works: Iterable[str], style: console.Style) -> list[str]:
     """Format the table, preceded by the names of the checks that passed (``works``)."""
-    style = replace(style, width=style.width or _IN_A_PIPE)
+    style = replace(style, width=style.width or _DEFAULT_WIDTH)
     rows = columns.lines(_COLUMNS, [*map(columns.Row, table)], style)
     return console.joined((style.paragraph(f"works: {', '.join(works)}", "", ""), rows))

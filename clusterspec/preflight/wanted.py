@@ -23,7 +23,7 @@ class Program:
     when: Callable[[Inventory], bool] = lambda _inventory: True
 
 
-def _program(
+def _define_program(
     name: str,
     place: VantageName,
     uses: str,
@@ -35,24 +35,24 @@ def _program(
 
 _BROWSERS = "_browsers"
 PROGRAMS = (
-    _program("kubectl", "workstation", "in_pod on_node at_node pod_on program=kubectl"),
-    _program(
+    _define_program("kubectl", "workstation", "in_pod on_node at_node pod_on program=kubectl"),
+    _define_program(
         "talosctl",
         "workstation",
         "services_on talos-nodes",
         when=lambda inventory: inventory.node.services == "talos",
     ),
-    _program("chromium", "workstation", _BROWSERS),
-    _program(
+    _define_program("chromium", "workstation", _BROWSERS),
+    _define_program(
         "certutil",
         "workstation",
         _BROWSERS,
         "libnss3-tools",
         lambda inventory: inventory.public_roots is not None,
     ),
-    _program("git", "workstation", "program=git"),
-    _program("testssl", "internet", "program=testssl", "testssl.sh"),
-    _program("zonemaster-cli", "internet", "program=zonemaster-cli"),
-    _program("ip", "vps", "program=ip", "iproute2"),
-    _program("tcpdump", "vps", "program=tcpdump"),
+    _define_program("git", "workstation", "program=git"),
+    _define_program("testssl", "internet", "program=testssl", "testssl.sh"),
+    _define_program("zonemaster-cli", "internet", "program=zonemaster-cli"),
+    _define_program("ip", "vps", "program=ip", "iproute2"),
+    _define_program("tcpdump", "vps", "program=tcpdump"),
 )

@@ -15,7 +15,7 @@ T = TypeVar("T")
 Document = dict[str, Any]
 Migration = Callable[[Document], Document]
 KEY = "schema"
-_DAMAGE = (ValueError, LookupError, TypeError, AttributeError, EOFError, RecursionError, zlib.error)
+_DECODING_ERRORS = (ValueError, LookupError, TypeError, AttributeError, EOFError, RecursionError, zlib.error)
 
 
 class Unreadable(ValueError):
@@ -30,7 +30,7 @@ class Newer(Unreadable):
     """The file was written by a newer release and must not be overwritten."""
 
 
-def _json(file: Path) -> object:
+def _load_json(file: Path) -> object:
     return json.loads(file.read_bytes())
 
 
@@ -52,7 +52,7 @@ class Format:
     version: int = 1
     _: KW_ONLY
     migrations: Mapping[int, Migration] = field(default_factory=dict[int, Migration])
-    load: Callable[[Path], object] = _json
+    load: Callable[[Path], object] = _load_json
     indented: bool = False
     private: bool = False
 
@@ -62,11 +62,11 @@ class Format:
         if type(version) is not int or version < 1:
             raise Unreadable(f"its {KEY} is not a positive integer", file)
         if version > self.version:
-            why = f"it has {KEY} {version}; this version reads up to {self.version}: upgrade clusterspec"
-            raise Newer(why, file)
+            reason = f"it has {KEY} {version}; this version reads up to {self.version}: upgrade clusterspec"
+            raise Newer(reason, file)
         content = {key: value for key, value in document.items() if key != KEY}
-        for earlier in range(version, self.version):
-            content = self.migrations[earlier](content)
+        for old_version in range(version, self.version):
+            content = self.migrations[old_version](content)
         return content
 
     def versioned(self, content: Mapping[str, Any]) -> Document:
@@ -81,7 +81,7 @@ class Format:
             raise
         except OSError as error:
             raise Unreadable(error.strerror or str(error), file) from None
-        except _DAMAGE:
+        except _DECODING_ERRORS:
             raise Unreadable(f"it is not a valid {self.name}", file) from None
 
     def recall(self, file: Path, decode: Callable[[Document], T]) -> T | None:
@@ -97,9 +97,9 @@ class Format:
         """Replace a file atomically with JSON, and return its bytes. Raises OSError."""
         document = self.versioned(content)
         if self.indented:
-            written = json.dumps(document, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
+            serialized = json.dumps(document, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
         else:
-            written = json.dumps(document)
-        encoded = written.encode("utf-8", "backslashreplace")
+            serialized = json.dumps(document)
+        encoded = serialized.encode("utf-8", "backslashreplace")
         atomic.write(file, encoded, private=self.private)
         return encoded

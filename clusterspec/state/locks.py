@@ -15,9 +15,9 @@ def exclusive(lock: Path, *, busy: Exception | None = None) -> Generator[None]:
     If another process holds the lock, raise ``busy``, or wait if ``busy`` is None.
     """
     lock.parent.mkdir(parents=True, exist_ok=True)
-    with lock.open("a") as held:
+    with lock.open("a") as lock_file:
         try:
-            fcntl.flock(held, fcntl.LOCK_EX | (fcntl.LOCK_NB if busy else 0))
+            fcntl.flock(lock_file, fcntl.LOCK_EX | (fcntl.LOCK_NB if busy else 0))
         except BlockingIOError as error:
             raise busy or error from None
         yield

@@ -41,14 +41,17 @@ class CronJob:
         plan = self.plan
         if plan.inventory.cluster.provider == "lab" or plan.profile == "all":
             raise Problem(
-                "nightly runs that build or disrupt a cluster would stop their own pods", "use a systemd timer"
+                "nightly runs that build or disrupt a cluster would stop their own pods",
+                "use a systemd timer",
             )
         if not re.fullmatch(r"[a-z0-9][\w.:/@-]*", self.image, re.ASCII):
             raise Problem(
                 "the pods need an image", "push one as docs/nightly.md explains, and pass it with --image"
             )
         if not 0 <= self.shards <= MOST_SHARDS:
-            raise Problem(f"a nightly run cannot have {self.shards} shards", f"choose from 0 to {MOST_SHARDS}")
+            raise Problem(
+                f"a nightly run cannot have {self.shards} shards", f"choose from 0 to {MOST_SHARDS}"
+            )
         if plan.profile == "conformance" and not self.wide:
             raise Problem(
                 "the profile conformance needs roles that read every Secret, and can become root on a node",
@@ -62,57 +65,63 @@ class CronJob:
 
     def surroundings(self) -> list[Object]:
         """Return the objects that the pods need, except the Secret, in the order in which to apply them."""
-        (volume,) = _template("base/volume.yaml")
+        (volume,) = _load_template("base/volume.yaml")
         volume["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
         base = paths.DEPLOY / "kubernetes/base"
         client = {name: (base / name).read_bytes() for name in ("kubeconfig", "ssh.conf")}
         files = {self._keys[name]: content for name, content in self.contents.files.items()}
         return [
-            *self._roles("readonly" if self.plan.profile == "readonly" else "conformance"),
+            *self._build_roles("readonly" if self.plan.profile == "readonly" else "conformance"),
             *(wide_rights() if self.wide else []),
-            _in_namespace(volume),
-            _config_map("clusterspec-client", client),
-            _config_map("clusterspec-inventory", files),
+            _set_namespace(volume),
+            _build_config_map("clusterspec-client", client),
+            _build_config_map("clusterspec-inventory", files),
         ]
 
     def withdrawn(self) -> list[Object]:
         """Return the unneeded role bindings that an installation with other options may have left behind."""
-        own = self.surroundings()
-        every = (*self._roles("conformance"), *wide_rights())
-        return [each for each in every if each["kind"].endswith("RoleBinding") and each not in own]
+        required = self.surroundings()
+        candidates = (*self._build_roles("conformance"), *wide_rights())
+        return [
+            manifest
+            for manifest in candidates
+            if manifest["kind"].endswith("RoleBinding") and manifest not in required
+        ]
 
-    def _roles(self, profile: str) -> list[Object]:
-        needed = rbac.of_profile(rbac.committed(), profile)
-        return list(yaml.safe_load_all(rbac.manifest(needed, rbac.secrets(flattened(self.plan.inventory)))))
+    def _build_roles(self, profile: str) -> list[Object]:
+        permissions = rbac.of_profile(rbac.committed(), profile)
+        return list(
+            yaml.safe_load_all(rbac.manifest(permissions, rbac.secrets(flattened(self.plan.inventory))))
+        )
 
     def schedule(self) -> Object:
         """Build the CronJob manifest."""
         plan = self.plan
-        (made,) = _template("base/cronjob.yaml")
-        made["spec"] |= {"schedule": f"{plan.at.minute} {plan.at.hour} * * *", "suspend": False}
+        (manifest,) = _load_template("base/cronjob.yaml")
+        manifest["spec"] |= {"schedule": f"{plan.at.minute} {plan.at.hour} * * *", "suspend": False}
         if plan.every:
-            made["spec"] |= {
+            manifest["spec"] |= {
                 "schedule": intervals.cron(plan.every),
                 "startingDeadlineSeconds": plan.every * 60,
             }
-        made["spec"] |= {"timeZone": plan.zone} if plan.zone else {}
-        job, pods = made["spec"]["jobTemplate"]["spec"], self.shards + 1
+        manifest["spec"] |= {"timeZone": plan.zone} if plan.zone else {}
+        job, pods = manifest["spec"]["jobTemplate"]["spec"], self.shards + 1
         job |= {"completions": pods, "parallelism": pods, "activeDeadlineSeconds": plan.longest}
         (container,) = job["template"]["spec"]["containers"]
         shard = [f"--shard=$(JOB_COMPLETION_INDEX)/{self.shards}@$(NIGHT)"] if self.shards else []
-        container |= {"image": self.image, "args": [*_unsharded(container), *plan.options, *shard]}
+        container |= {"image": self.image, "args": [*_strip_shard_argument(container), *plan.options, *shard]}
         for volume in job["template"]["spec"]["volumes"]:
             if volume["name"] == "inventory":
                 volume["configMap"]["items"] = [
                     {"key": key, "path": name} for name, key in self._keys.items()
                 ]
-        return _in_namespace(made)
+        return _set_namespace(manifest)
 
     def trial(self) -> Object:
         """Build a Job that uses the nightly pod template but only sends the first heartbeat."""
         template = copy.deepcopy(self.schedule()["spec"]["jobTemplate"]["spec"]["template"])
         (container,) = template["spec"]["containers"]
-        container["args"] = [*_unsharded(container), FIRST_HEARTBEAT]
+        container["args"] = [*_strip_shard_argument(container), FIRST_HEARTBEAT]
         container["terminationMessagePolicy"] = "FallbackToLogsOnError"
         template["spec"]["terminationGracePeriodSeconds"] = 10
         # These limits make the cluster remove the Job if the installer is killed.
@@ -128,7 +137,8 @@ class CronJob:
         """Return the manifests by file name, for a Git repository. They contain no secrets."""
         objects = {"clusterspec-nightly.yaml": [*self.surroundings(), self.schedule()]}
         return {
-            name: yaml.dump_all(each, Dumper=_Readable, sort_keys=False) for name, each in objects.items()
+            name: yaml.dump_all(manifests, Dumper=_BlockStyleDumper, sort_keys=False)
+            for name, manifests in objects.items()
         }
 
     def by_hand(self) -> list[str]:
@@ -153,39 +163,39 @@ class CronJob:
 
 def wide_rights() -> list[Object]:
     """The bindings that the profile conformance needs."""
-    return _template("example/wide-rights.yaml")
+    return _load_template("example/wide-rights.yaml")
 
 
-def _template(name: str) -> list[Object]:
+def _load_template(name: str) -> list[Object]:
     return list(yaml.safe_load_all((paths.DEPLOY / "kubernetes" / name).read_text(encoding="utf-8")))
 
 
-def _in_namespace(made: Object) -> Object:
-    return {**made, "metadata": {**made["metadata"], "namespace": NAMESPACE}}
+def _set_namespace(manifest: Object) -> Object:
+    return {**manifest, "metadata": {**manifest["metadata"], "namespace": NAMESPACE}}
 
 
-def _unsharded(container: Object) -> list[str]:
-    return [each for each in container["args"] if not each.startswith("--shard=")]
+def _strip_shard_argument(container: Object) -> list[str]:
+    return [argument for argument in container["args"] if not argument.startswith("--shard=")]
 
 
-def _config_map(name: str, files: Mapping[str, bytes]) -> Object:
-    made = _in_namespace({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}})
+def _build_config_map(name: str, files: Mapping[str, bytes]) -> Object:
+    manifest = _set_namespace({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}})
     for key, content in files.items():
         try:
             text = content.decode()
         except UnicodeDecodeError:
-            made.setdefault("binaryData", {})[key] = b64encode(content).decode()
+            manifest.setdefault("binaryData", {})[key] = b64encode(content).decode()
         else:
-            made.setdefault("data", {})[key] = text
-    return made
+            manifest.setdefault("data", {})[key] = text
+    return manifest
 
 
-class _Readable(yaml.SafeDumper):
+class _BlockStyleDumper(yaml.SafeDumper):
     """A YAML dumper that writes multi-line strings in block style."""
 
 
-def _text(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
+def _represent_string(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
     return yaml.ScalarNode(dumper.DEFAULT_SCALAR_TAG, text, style="|" if "\n" in text else None)
 
 
-_Readable.add_representer(str, _text)
+_BlockStyleDumper.add_representer(str, _represent_string)

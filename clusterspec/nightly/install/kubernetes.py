@@ -19,14 +19,14 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
 _APPLY = "?fieldManager=clusterspec&force=true"
-_HOPELESS = frozenset(
+_FATAL_WAITING_REASONS = frozenset(
     {"CreateContainerConfigError", "ErrImageNeverPull", "ImagePullBackOff", "InvalidImageName"}
 )
 _SECRET: Object = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": SECRET, "namespace": NAMESPACE}}
 
 
 @dataclass(frozen=True, slots=True)
-class _Trial:
+class _HeartbeatPodState:
     """The state of the pod that sends the first heartbeat. ``why`` says why it has not succeeded."""
 
     succeeded: bool = False
@@ -34,7 +34,7 @@ class _Trial:
     why: str = ""
 
 
-def install(nights: CronJob, api: Api) -> Iterator[str]:
+def install(cronjob: CronJob, api: Api) -> Iterator[str]:
     """Apply the prerequisites, wait for a first heartbeat, and then apply the CronJob. Yield progress messages.
 
     Raises:
@@ -43,109 +43,132 @@ def install(nights: CronJob, api: Api) -> Iterator[str]:
         CannotObserve: the API server does not answer.
 
     """
-    objects, values = nights.surroundings(), nights.contents.secrets()
-    stored = api.get(f"the Secret {SECRET}", _path(_SECRET), optional=True)
-    known = {*values, *part(stored or {}, "data")}
-    lacking = [name for key, name in nights.contents.variables.items() if key not in known]
-    if needed := [f"${each}" for each in lacking if each in nights.plan.variables(needed=True)]:
-        raise Problem(f"the pods have no value for {', '.join(needed)}", "set these variables, and install again")
-    for each in objects:
+    objects, values = cronjob.surroundings(), cronjob.contents.secrets()
+    existing_secret = api.get(f"the Secret {SECRET}", _get_object_path(_SECRET), optional=True)
+    available_keys = {*values, *part(existing_secret or {}, "data")}
+    unset_variables = [name for key, name in cronjob.contents.variables.items() if key not in available_keys]
+    if required_variables := [
+        f"${variable}" for variable in unset_variables if variable in cronjob.plan.variables(needed=True)
+    ]:
+        raise Problem(
+            f"the pods have no value for {', '.join(required_variables)}",
+            "set these variables, and install again",
+        )
+    for manifest in objects:
         # Keep an existing PVC: its access modes are immutable, and it holds the saved runs.
-        if each["kind"] != "PersistentVolumeClaim" or not api.get("the volume", _path(each), optional=True):
-            _apply(api, each)
-    for each in nights.withdrawn():
-        _remove(api, each)
+        if manifest["kind"] != "PersistentVolumeClaim" or not api.get(
+            "the volume", _get_object_path(manifest), optional=True
+        ):
+            _apply(api, manifest)
+    for manifest in cronjob.withdrawn():
+        _remove(api, manifest)
     secret = {**_SECRET, "data": {key: b64encode(value).decode() for key, value in values.items()}}
-    if stored is None:
+    if existing_secret is None:
         _create(api, secret)
     else:  # keep the keys whose variables are not set in this shell
-        _send(api, "PATCH", _path(secret), secret, "application/merge-patch+json")
+        _send(api, "PATCH", _get_object_path(secret), secret, "application/merge-patch+json")
     yield f"applied {len(objects) + 1} objects: the namespace {NAMESPACE}, roles, the inventory and its credentials"
-    yield from (f"${each} is not set: scenarios that need it are unknown" for each in lacking)
+    yield from (f"${variable} is not set: scenarios that need it are unknown" for variable in unset_variables)
     yield "waiting for the first heartbeat of a pod"
-    _first_heartbeat(nights, api)
-    yield nights.plan.proof
-    _apply(api, nights.schedule())
+    _wait_for_first_heartbeat(cronjob, api)
+    yield cronjob.plan.proof
+    _apply(api, cronjob.schedule())
     yield (
         "applied the CronJob; to start a run now: "
         f"kubectl create job --namespace={NAMESPACE} --from=cronjob/clusterspec-nightly first-night"
     )
 
 
-def _first_heartbeat(nights: CronJob, api: Api) -> None:
-    job = _create(api, nights.trial())
-    seen = [_Trial(why="the API server does not answer")]
+def _wait_for_first_heartbeat(cronjob: CronJob, api: Api) -> None:
+    job = _create(api, cronjob.trial())
+    states = [_HeartbeatPodState(why="the API server does not answer")]
 
-    def observe() -> _Trial:
-        seen.append(_trial(api, job["metadata"]["name"]))
-        return seen[-1]
+    def observe() -> _HeartbeatPodState:
+        states.append(_read_pod_state(api, job["metadata"]["name"]))
+        return states[-1]
 
-    timeouts = Timeouts(within=nights.plan.within, every=1.0)
+    timeouts = Timeouts(within=cronjob.plan.within, every=1.0)
     try:
         with suppress(NeverHappened, CannotObserve):
-            eventually(observe, lambda now: now.ended, expected="the pod has ended", timeouts=timeouts)
+            eventually(observe, lambda state: state.ended, expected="the pod has ended", timeouts=timeouts)
     finally:
         with suppress(CannotObserve, NoHeartbeat):
             _remove(api, job)
-    if not (last := seen[-1]).succeeded:
-        late = "" if last.ended else f" within {text.duration(timeouts.within)}"
-        why = text.clean(last.why).strip().splitlines()[-20:]
+    if not (last := states[-1]).succeeded:
+        timeout_note = "" if last.ended else f" within {text.duration(timeouts.within)}"
+        error_lines = text.clean(last.why).strip().splitlines()[-20:]
         raise NoHeartbeat(
-            "\n  ".join([f"no heartbeat has arrived{late}:", *why]), "correct this, and install again"
+            "\n  ".join([f"no heartbeat has arrived{timeout_note}:", *error_lines]),
+            "correct this, and install again",
         )
 
 
-def _trial(api: Api, job: str) -> _Trial:
-    chosen = f"batch.kubernetes.io/job-name={job}"
-    pods = api.list("the pod of the heartbeat", f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=chosen)
+def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
+    label_selector = f"batch.kubernetes.io/job-name={job}"
+    pods = api.list(
+        "the pod of the heartbeat", f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=label_selector
+    )
     if not pods:
-        about = f"involvedObject.name={job},type=Warning"
-        events = api.list("the Job's events", f"/api/v1/namespaces/{NAMESPACE}/events", fieldSelector=about)
-        return _Trial(why=str(events[-1].get("message")) if events else "the Job has no pod")
+        field_selector = f"involvedObject.name={job},type=Warning"
+        events = api.list(
+            "the Job's events", f"/api/v1/namespaces/{NAMESPACE}/events", fieldSelector=field_selector
+        )
+        return _HeartbeatPodState(why=str(events[-1].get("message")) if events else "the Job has no pod")
     status = part(pods[0], "status")
     state = part(next(iter(parts(status, "containerStatuses")), Object()), "state")
-    if ended := part(state, "terminated"):
-        code = ended.get("exitCode")
-        return _Trial(succeeded=code == 0, ended=True, why=str(ended.get("message") or f"exit status {code}"))
+    if terminated := part(state, "terminated"):
+        code = terminated.get("exitCode")
+        return _HeartbeatPodState(
+            succeeded=code == 0, ended=True, why=str(terminated.get("message") or f"exit status {code}")
+        )
     if waiting := part(state, "waiting"):
         reason = waiting.get("reason")
-        return _Trial(ended=reason in _HOPELESS, why=f"{reason}: {waiting.get('message', 'the pod waits')}")
-    unmet = [str(each["message"]) for each in (status, *parts(status, "conditions")) if each.get("message")]
-    return _Trial(
-        ended=status.get("phase") == "Failed", why="; ".join(unmet) or f"the pod is {status.get('phase')}"
+        return _HeartbeatPodState(
+            ended=reason in _FATAL_WAITING_REASONS, why=f"{reason}: {waiting.get('message', 'the pod waits')}"
+        )
+    messages = [
+        str(condition["message"])
+        for condition in (status, *parts(status, "conditions"))
+        if condition.get("message")
+    ]
+    return _HeartbeatPodState(
+        ended=status.get("phase") == "Failed", why="; ".join(messages) or f"the pod is {status.get('phase')}"
     )
 
 
-def _apply(api: Api, made: Object) -> None:
-    _send(api, "PATCH", _path(made) + _APPLY, made, "application/apply-patch+yaml")
+def _apply(api: Api, manifest: Object) -> None:
+    _send(api, "PATCH", _get_object_path(manifest) + _APPLY, manifest, "application/apply-patch+yaml")
 
 
-def _create(api: Api, made: Object) -> Object:
-    return _send(api, "POST", _collection(made), made, "application/json")
+def _create(api: Api, manifest: Object) -> Object:
+    return _send(api, "POST", _get_collection_path(manifest), manifest, "application/json")
 
 
-def _remove(api: Api, made: Object) -> None:
-    if api.get(f"the {made['kind']}", _path(made), optional=True):
-        _send(api, "DELETE", _path(made), {"propagationPolicy": "Background"}, "application/json")
+def _remove(api: Api, manifest: Object) -> None:
+    if api.get(f"the {manifest['kind']}", _get_object_path(manifest), optional=True):
+        _send(
+            api, "DELETE", _get_object_path(manifest), {"propagationPolicy": "Background"}, "application/json"
+        )
 
 
 def _send(api: Api, method: str, path: str, body: Mapping[str, Any], kind: str) -> Object:
-    what = path.partition("?")[0]
-    reply = api.request(method, path, what=what, body=body, kind=kind)
+    resource_path = path.partition("?")[0]
+    reply = api.request(method, path, what=resource_path, body=body, kind=kind)
     if isinstance(reply, NetworkFailure):
-        raise CannotObserve(what, api.vantage.name, str(reply))
+        raise CannotObserve(resource_path, api.vantage.name, str(reply))
     if reply.status >= HTTPStatus.MULTIPLE_CHOICES:
         raise NoHeartbeat(
-            f"{method} {what}: {refusal(reply)}", "correct this, and install again as an administrator"
+            f"{method} {resource_path}: {refusal(reply)}",
+            "correct this, and install again as an administrator",
         )
     return parsed(reply.data) or {}
 
 
-def _collection(made: Object) -> str:
-    version, namespace = made["apiVersion"], made["metadata"].get("namespace")
-    within = f"/namespaces/{namespace}" if namespace else ""
-    return f"/{'apis' if '/' in version else 'api'}/{version}{within}/{made['kind'].lower()}s"
+def _get_collection_path(manifest: Object) -> str:
+    version, namespace = manifest["apiVersion"], manifest["metadata"].get("namespace")
+    namespace_path = f"/namespaces/{namespace}" if namespace else ""
+    return f"/{'apis' if '/' in version else 'api'}/{version}{namespace_path}/{manifest['kind'].lower()}s"
 
 
-def _path(made: Object) -> str:
-    return f"{_collection(made)}/{made['metadata']['name']}"
+def _get_object_path(manifest: Object) -> str:
+    return f"{_get_collection_path(manifest)}/{manifest['metadata']['name']}"

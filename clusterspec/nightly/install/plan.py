@@ -84,13 +84,13 @@ class Plan:
     def variables(self, *, needed: bool) -> list[str]:
         """Return the credentials' environment variables that are, or are not, needed to report a run."""
         inventory = self.inventory
-        reporting = {*inventory.nightly.credentials.values(), inventory.cluster.kubeconfig}
-        found = {
-            each.environment
-            for name, each in inventory.credentials.items()
-            if each.environment and (name in reporting) == needed
+        required_credentials = {*inventory.nightly.credentials.values(), inventory.cluster.kubeconfig}
+        variables = {
+            credential.environment
+            for name, credential in inventory.credentials.items()
+            if credential.environment and (name in required_credentials) == needed
         }
-        return sorted(found)
+        return sorted(variables)
 
     def check(self) -> None:
         """Raise ``Problem`` for the first setting that is invalid or would make the runs useless."""
@@ -103,7 +103,9 @@ class Plan:
         if self.profile not in PROFILES:
             raise Problem(f"there is no profile {self.profile!r}", f"choose one of {', '.join(PROFILES)}")
         if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,62}", self.name):
-            raise Problem(f"{self.name!r} is not a valid unit name", "use only letters, digits and hyphens in --name")
+            raise Problem(
+                f"{self.name!r} is not a valid unit name", "use only letters, digits and hyphens in --name"
+            )
         if self.zone and self.zone not in zoneinfo.available_timezones():
             raise Problem(f"there is no time zone {self.zone!r}", "name one such as Europe/Berlin")
         if self.every and self.profile not in FREQUENT:

@@ -23,7 +23,7 @@ from clusterspec.resources import baseline
 
 CREDENTIALS = "/run/secrets/credentials"
 _KUBECONFIG = "kubeconfig"
-_LARGEST = 1_000_000
+_MAX_BYTES = 1_000_000
 """The size limit of a ConfigMap or Secret in bytes, leaving room for the keys."""
 _SUITE = ("*.py", "features/**/*", "steps/**/*")
 
@@ -42,14 +42,16 @@ class Contents:
 
     def secrets(self) -> dict[str, bytes]:
         """Read the Secret's values, skipping unset environment variables. Raises ``Problem``."""
-        found = {key: _read(file) for key, file in self.named.items()}
+        values = {key: _read_file(file) for key, file in self.named.items()}
         for key, name in self.variables.items():
             if value := os.environ.get(name):
-                found[key] = _read(Path(value).expanduser()) if key.endswith("CONFIG") else value.encode()
-        return _within_limit(found, "the credentials")
+                values[key] = (
+                    _read_file(Path(value).expanduser()) if key.endswith("CONFIG") else value.encode()
+                )
+        return _check_size(values, "the credentials")
 
 
-def _portable(name: str, credential: Credential) -> Credential:
+def _resolve_command(name: str, credential: Credential) -> Credential:
     """Replace a credential command with its output, because a pod has neither the program nor its keyring."""
     return Credential(file=printed.file(name, credential.command)) if credential.command else credential
 
@@ -59,43 +61,53 @@ def contents(plan: Plan) -> Contents:
     inventory, settings = plan.inventory, plan.inventory.nightly
     if settings.pages:
         raise Problem("a pod cannot write to nightly.pages", "use [nightly.bucket] in its place")
-    own = inventory.cluster.kubeconfig
-    vantages = {name: each for name, each in inventory.vantages.items() if name != "workstation"}
-    moved = dataclasses.replace(
+    kubeconfig_name = inventory.cluster.kubeconfig
+    vantages = {name: vantage for name, vantage in inventory.vantages.items() if name != "workstation"}
+    pod_inventory = dataclasses.replace(
         inventory,
         credentials={
-            name: _portable(name, each) for name, each in inventory.credentials.items() if name != own
+            name: _resolve_command(name, credential)
+            for name, credential in inventory.credentials.items()
+            if name != kubeconfig_name
         },
         vantages=vantages,
         rebuild=None,
         nightly=dataclasses.replace(settings, metrics=None),
     )
-    named = {_key(place): file for place, file in _paths(moved, "")}
-    document = _relocated(tomllib.loads(write(moved)), {str(file): key for key, file in named.items()})
+    secret_files = {_make_secret_key(dotted_key): file for dotted_key, file in _find_paths(pod_inventory, "")}
+    document = _rewrite_paths(
+        tomllib.loads(write(pod_inventory)), {str(file): key for key, file in secret_files.items()}
+    )
     variables: dict[str, str] = {}
-    for each in document.setdefault("credentials", {}).values():
-        if "environment" in each:
-            variables[each["environment"].upper()] = each["environment"]
-            each["environment"] = each["environment"].upper()
-    document["credentials"][own or _KUBECONFIG] = {"environment": "KUBECONFIG"}
+    for credential in document.setdefault("credentials", {}).values():
+        if "environment" in credential:
+            variables[credential["environment"].upper()] = credential["environment"]
+            credential["environment"] = credential["environment"].upper()
+    document["credentials"][kubeconfig_name or _KUBECONFIG] = {"environment": "KUBECONFIG"}
     document["cluster"] = {key: value for key, value in document["cluster"].items() if key != "context"}
-    document["cluster"]["kubeconfig"] = own or _KUBECONFIG
+    document["cluster"]["kubeconfig"] = kubeconfig_name or _KUBECONFIG
     document.setdefault("vantages", {})["workstation"] = {"kind": "local"}
     document["nightly"] |= {"metrics": str(STATE)} if settings.metrics else {}
-    accepted = baseline.file_of(plan.file)
+    settings_file = baseline.file_of(plan.file)
     files = {
         "cluster.toml": tomli_w.dumps(document).encode(),
-        **({"cluster.pins": _pins(plan.pins).encode()} if plan.pins.exists() else {}),
+        **({"cluster.pins": _adapt_pins(plan.pins).encode()} if plan.pins.exists() else {}),
         **(
-            {baseline.file_of(Path("cluster.toml")).name: accepted.read_bytes()} if accepted.is_file() else {}
+            {baseline.file_of(Path("cluster.toml")).name: settings_file.read_bytes()}
+            if settings_file.is_file()
+            else {}
         ),
-        "known_hosts": "".join(_known_host(name, each) for name, each in vantages.items()).encode(),
-        **(_suite(plan.suite) if plan.suite else {}),
+        "known_hosts": "".join(
+            _read_known_host(name, vantage) for name, vantage in vantages.items()
+        ).encode(),
+        **(_read_suite(plan.suite) if plan.suite else {}),
     }
-    return Contents(_within_limit(files, "the inventory, its pins and your own scenarios"), named, variables)
+    return Contents(
+        _check_size(files, "the inventory, its pins and your own scenarios"), secret_files, variables
+    )
 
 
-def _pins(file: Path) -> str:
+def _adapt_pins(file: Path) -> str:
     """Read the pins file, and override the expected results that differ in a pod."""
     try:
         text = userfiles.text(file)
@@ -108,37 +120,40 @@ def _pins(file: Path) -> str:
     return text
 
 
-def _paths(value: object, place: str) -> Iterator[tuple[str, Path]]:
+def _find_paths(value: object, dotted_key: str) -> Iterator[tuple[str, Path]]:
     """Yield the dotted key and path of every file that a part of an inventory refers to."""
     if isinstance(value, Path):
         if value.is_dir():
             raise Problem(
-                f"a pod cannot read the folder of {place}",
+                f"a pod cannot read the folder of {dotted_key}",
                 "install a copy of the inventory without it, with its own pins",
             )
-        yield place, value
+        yield dotted_key, value
     elif dataclasses.is_dataclass(value):
-        yield from _paths({each.name: getattr(value, each.name) for each in dataclasses.fields(value)}, place)
+        yield from _find_paths(
+            {attribute.name: getattr(value, attribute.name) for attribute in dataclasses.fields(value)},
+            dotted_key,
+        )
     elif isinstance(value, tuple):
-        yield from _paths(dict(enumerate(cast("tuple[object, ...]", value))), place)
+        yield from _find_paths(dict(enumerate(cast("tuple[object, ...]", value))), dotted_key)
     elif isinstance(value, Mapping):
-        for key, each in cast("Mapping[object, object]", value).items():
-            yield from _paths(each, f"{place}.{key}".lstrip("."))
+        for key, child in cast("Mapping[object, object]", value).items():
+            yield from _find_paths(child, f"{dotted_key}.{key}".lstrip("."))
 
 
-def _key(place: str) -> str:
-    return re.sub(r"[^\w.-]", "-", place, flags=re.ASCII).replace("clusterspec_", "clusterspec-")
+def _make_secret_key(dotted_key: str) -> str:
+    return re.sub(r"[^\w.-]", "-", dotted_key, flags=re.ASCII).replace("clusterspec_", "clusterspec-")
 
 
-def _relocated(value: Any, keys: Mapping[str, str]) -> Any:
+def _rewrite_paths(value: Any, keys: Mapping[str, str]) -> Any:
     if isinstance(value, dict):
-        return {key: _relocated(each, keys) for key, each in cast("dict[str, Any]", value).items()}
+        return {key: _rewrite_paths(child, keys) for key, child in cast("dict[str, Any]", value).items()}
     if isinstance(value, list):
-        return [_relocated(each, keys) for each in cast("list[Any]", value)]
+        return [_rewrite_paths(child, keys) for child in cast("list[Any]", value)]
     return f"{CREDENTIALS}/{keys[value]}" if value in keys else value
 
 
-def _known_host(name: str, vantage: VantageSpec) -> str:
+def _read_known_host(name: str, vantage: VantageSpec) -> str:
     """Return a vantage point's entries from the current user's known_hosts file."""
     if vantage.kind == "local":
         return ""
@@ -146,38 +161,40 @@ def _known_host(name: str, vantage: VantageSpec) -> str:
         raise Problem(f"a pod cannot enter the namespace of vantages.{name}", 'give it kind = "ssh"')
     if vantage.identity_file is None:
         raise Problem(f"a pod has no ssh key for vantages.{name}", "set its identity_file")
-    known = Path("~/.ssh/known_hosts").expanduser()
-    argv = ["ssh-keygen", "-F", str(vantage.host), "-f", str(known)]
-    found = subprocess.run(argv, capture_output=True, text=True, check=False).stdout
-    if not found:
+    known_hosts = Path("~/.ssh/known_hosts").expanduser()
+    argv = ["ssh-keygen", "-F", str(vantage.host), "-f", str(known_hosts)]
+    entries = subprocess.run(argv, capture_output=True, text=True, check=False).stdout
+    if not entries:
         raise Problem(
-            f"{known} does not have {vantage.host}, the host of vantages.{name}", "log in there once"
+            f"{known_hosts} does not have {vantage.host}, the host of vantages.{name}", "log in there once"
         )
-    return found
+    return entries
 
 
-def _suite(folder: Path) -> dict[str, bytes]:
+def _read_suite(folder: Path) -> dict[str, bytes]:
     """Read the user's own scenarios and the modules that their steps may import."""
-    found = sorted(each for pattern in _SUITE for each in folder.glob(pattern))
-    names = {file.relative_to(folder): file for file in found if file.is_file()}
+    matches = sorted(match for pattern in _SUITE for match in folder.glob(pattern))
+    names = {file.relative_to(folder): file for file in matches if file.is_file()}
     return {
-        name.as_posix(): _read(file)
+        name.as_posix(): _read_file(file)
         for name, file in names.items()
         if not any(part.startswith((".", "__pycache__")) for part in name.parts)
     }
 
 
-def _read(file: Path) -> bytes:
+def _read_file(file: Path) -> bytes:
     try:
         with file.open("rb") as opened:
-            return opened.read(_LARGEST + 1)
+            return opened.read(_MAX_BYTES + 1)
     except OSError as error:
         raise Problem(
             f"{file} cannot be read: {error.strerror}", "correct the path or the permissions"
         ) from None
 
 
-def _within_limit(files: dict[str, bytes], what: str) -> dict[str, bytes]:
-    if sum(map(len, files.values())) > _LARGEST:
-        raise Problem(f"{what} exceed the 1 MB size limit of a Kubernetes object", "use a systemd timer")
+def _check_size(files: dict[str, bytes], description: str) -> dict[str, bytes]:
+    if sum(map(len, files.values())) > _MAX_BYTES:
+        raise Problem(
+            f"{description} exceed the 1 MB size limit of a Kubernetes object", "use a systemd timer"
+        )
     return files

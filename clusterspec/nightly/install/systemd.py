@@ -21,11 +21,11 @@ from clusterspec.nightly.install.plan import FIRST_HEARTBEAT, STATE, NoHeartbeat
 CONFIGURATION = Path("/etc/clusterspec")
 USER = "clusterspec"
 _UNITS = Path("/etc/systemd/system")
-_RUNNING = Path("/run/systemd/system")
+_RUNTIME_UNITS = Path("/run/systemd/system")
 """The runtime unit directory. It exists only if systemd is running, and is emptied on reboot."""
 _HOMES = ("/home", "/root")
 _TEMPORARY = ("/tmp", "/var/tmp")  # noqa: S108 - only to recognise them
-_PASSED_ON = ("KUBECONFIG", "REQUESTS_CA_BUNDLE", "SSL_CERT_FILE")
+_INHERITED_VARIABLES = ("KUBECONFIG", "REQUESTS_CA_BUNDLE", "SSL_CERT_FILE")
 """Path variables that the service inherits from the installer's environment."""
 _ACCOUNT = f'u {USER} - "Nightly runs of the cluster specification" {STATE}\n'
 
@@ -52,8 +52,8 @@ class Service:
     def needs_root(self) -> bool:
         """Whether a run creates or enters network namespaces."""
         inventory = self.plan.inventory
-        entered = any(each.kind == "namespace" for each in inventory.vantages.values())
-        return inventory.cluster.provider == "lab" or entered
+        uses_namespace = any(vantage.kind == "namespace" for vantage in inventory.vantages.values())
+        return inventory.cluster.provider == "lab" or uses_namespace
 
     @property
     def user(self) -> str:
@@ -61,7 +61,7 @@ class Service:
         if self.needs_root:
             return "root"
         owner = self.plan.file.stat().st_uid
-        if owner == 0 and not self._below(_HOMES):
+        if owner == 0 and not self._reads_from(_HOMES):
             return USER
         try:
             return pwd.getpwuid(owner).pw_name
@@ -71,22 +71,22 @@ class Service:
     def files(self) -> dict[str, str]:
         """Render the unit files, keyed by file name."""
         plan, templates = self.plan, paths.DEPLOY / "systemd"
-        service = _changed(
+        service = _override_settings(
             (templates / "clusterspec-nightly@.service").read_text(encoding="utf-8"),
-            ExecStart=f"{self._command()} $OPTIONS",
+            ExecStart=f"{self._build_command()} $OPTIONS",
             WorkingDirectory=str(self.folder).replace("%", "%%"),
             TimeoutStartSec=f"{plan.longest}s",
         )
         if self.needs_root:
             service += (templates / "lab.conf").read_text(encoding="utf-8")
         when = intervals.calendar(plan.every) if plan.every else f"{plan.at:%H:%M}:00"
-        timer = _changed(
+        timer = _override_settings(
             (templates / "clusterspec-nightly@.timer").read_text(encoding="utf-8"),
             OnCalendar=f"*-*-* {when} {plan.zone or ''}".strip(),
             **({"RandomizedDelaySec": "0"} if plan.every else {}),
         )
-        service += "".join(f"{line}\n" for line in self._access())
-        return {f"{self.unit}.service": _headed(service), f"{self.unit}.timer": _headed(timer)}
+        service += "".join(f"{line}\n" for line in self._build_access_settings())
+        return {f"{self.unit}.service": _add_header(service), f"{self.unit}.timer": _add_header(timer)}
 
     def by_hand(self) -> list[str]:
         """List the manual steps that remain after ``--write-to``."""
@@ -100,67 +100,90 @@ class Service:
     def trial(self, service: str, output: Path) -> str:
         """Derive a unit that keeps all settings of ``service`` but only sends the first heartbeat."""
         return (
-            f"{service}\n[Service]\nExecStart=\nExecStart={self._command()} $OPTIONS {FIRST_HEARTBEAT}\n"
+            f"{service}\n[Service]\nExecStart=\nExecStart={self._build_command()} $OPTIONS {FIRST_HEARTBEAT}\n"
             f"TimeoutStartSec={self.plan.within:.0f}s\nTimeoutStopSec=10s\n"
             f"StandardOutput=truncate:{output}\nStandardError=inherit\n"
         )
 
     def lacking(self, *, needed: bool) -> list[Path]:
         """Return the credential files that do not exist. ``needed`` is as in ``Plan.variables``."""
-        names = [each for each in self.plan.variables(needed=needed) if each not in self._passed_on()]
-        return [file for each in names if not (file := self.credentials / each).is_file()]
+        names = [
+            name
+            for name in self.plan.variables(needed=needed)
+            if name not in self._get_inherited_environment()
+        ]
+        return [file for name in names if not (file := self.credentials / name).is_file()]
 
-    def _command(self) -> str:
+    def _build_command(self) -> str:
         plan = self.plan
         words = (self.python, "-m", "clusterspec", "nightly", f"--inventory={plan.file}", *plan.options)
         words += (f"--suite={plan.suite}",) if plan.suite else ()
         words += (f"--context={plan.context}",) if plan.context else ()
-        quoted = [_quoted(str(each)).replace("$", "$$") for each in words]
+        quoted = [_quote_word(str(word)).replace("$", "$$") for word in words]
         return " ".join([*quoted, "--run-dir=%S/clusterspec-nightly/%i"])
 
-    def _access(self) -> Iterator[str]:
+    def _build_access_settings(self) -> Iterator[str]:
         """Yield the settings that relax the template's sandbox for this installation."""
         settings, user = self.plan.inventory.nightly, self.user
-        yield from (f"Environment={_quoted(f'{name}={value}')}" for name, value in self._passed_on().items())
         yield from (
-            f"ReadWritePaths={_quoted(str(each))}" for each in (settings.metrics, settings.pages) if each
+            f"Environment={_quote_word(f'{name}={value}')}"
+            for name, value in self._get_inherited_environment().items()
+        )
+        yield from (
+            f"ReadWritePaths={_quote_word(str(path))}" for path in (settings.metrics, settings.pages) if path
         )
         if self.needs_root:
             return
-        if self._below(_TEMPORARY):
+        if self._reads_from(_TEMPORARY):
             yield "PrivateTmp=no"
         if user != USER:
             # systemd gives these folders to the user of the service, so two users cannot share them.
-            own = f"clusterspec-nightly/{self.plan.name}"
+            subdirectory = f"clusterspec-nightly/{self.plan.name}"
             yield from (f"User={user}", "ProtectHome=read-only", "RemoveIPC=no")
             yield from (
                 "StateDirectory=",
-                f"StateDirectory={own}",
+                f"StateDirectory={subdirectory}",
                 "CacheDirectory=",
-                f"CacheDirectory={own}",
+                f"CacheDirectory={subdirectory}",
             )
-            yield f"Environment={_quoted(f'HOME={pwd.getpwnam(user).pw_dir}')} XDG_STATE_HOME=%S/{own}/state"
-            yield f"Environment=XDG_CACHE_HOME=%C/{own} CLUSTERSPEC_CACHE=%C/{own}"
+            yield (
+                f"Environment={_quote_word(f'HOME={pwd.getpwnam(user).pw_dir}')} "
+                f"XDG_STATE_HOME=%S/{subdirectory}/state"
+            )
+            yield f"Environment=XDG_CACHE_HOME=%C/{subdirectory} CLUSTERSPEC_CACHE=%C/{subdirectory}"
 
-    def _passed_on(self) -> Mapping[str, str]:
+    def _get_inherited_environment(self) -> Mapping[str, str]:
         return {
             name: os.pathsep.join(
-                str(Path(each).expanduser().absolute()) for each in value.split(os.pathsep) if each
+                str(Path(path).expanduser().absolute()) for path in value.split(os.pathsep) if path
             )
-            for name in _PASSED_ON
+            for name in _INHERITED_VARIABLES
             if (value := os.environ.get(name)) and not os.path.isfile(self.credentials / name)  # noqa: PTH113 - never raises
         }
 
-    def _below(self, folders: Sequence[str]) -> bool:
+    def _reads_from(self, folders: Sequence[str]) -> bool:
         """Whether any file that a run reads is under one of these folders."""
-        named = [each.file for each in self.plan.inventory.credentials.values() if each.file]
-        named += filter(None, [self.plan.inventory.cluster.ca_file])
-        passed = [Path(each) for value in self._passed_on().values() for each in value.split(os.pathsep)]
-        read = (self.plan.file, self.python, self.folder, self.plan.suite or self.plan.file, *named, *passed)
+        inventory_files = [
+            credential.file for credential in self.plan.inventory.credentials.values() if credential.file
+        ]
+        inventory_files += filter(None, [self.plan.inventory.cluster.ca_file])
+        environment_files = [
+            Path(path)
+            for value in self._get_inherited_environment().values()
+            for path in value.split(os.pathsep)
+        ]
+        input_files = (
+            self.plan.file,
+            self.python,
+            self.folder,
+            self.plan.suite or self.plan.file,
+            *inventory_files,
+            *environment_files,
+        )
         return any(
-            way.is_relative_to(folder)
-            for each in read
-            for way in (each, each.resolve())
+            candidate.is_relative_to(folder)
+            for path in input_files
+            for candidate in (path, path.resolve())
             for folder in folders
         )
 
@@ -181,60 +204,63 @@ def install(service: Service) -> Iterator[str]:
 
     """
     files = service.files()
-    _check(service)
+    _check_prerequisites(service)
     if service.user == USER:
-        _run("systemd-sysusers", "-", given=_ACCOUNT)
-    if (figures := service.plan.inventory.nightly.metrics) and figures.is_relative_to(STATE):
-        shutil.chown(figures, service.user)
+        _run_command("systemd-sysusers", "-", stdin=_ACCOUNT)
+    if (metrics_dir := service.plan.inventory.nightly.metrics) and metrics_dir.is_relative_to(STATE):
+        shutil.chown(metrics_dir, service.user)
     CONFIGURATION.mkdir(exist_ok=True)
     service.credentials.mkdir(mode=0o700, exist_ok=True)
     for name, text in files.items():
         (_UNITS / name).write_text(text, encoding="utf-8")
         yield f"wrote {_UNITS / name}"
     yield from (
-        f"{each} is missing: scenarios that need it are unknown" for each in service.lacking(needed=False)
+        f"{path} is missing: scenarios that need it are unknown" for path in service.lacking(needed=False)
     )
     yield f"waiting for the first heartbeat of the service, as the user {service.user}"
-    yield from _first_heartbeat(service)
-    _run("systemctl", "enable", f"{service.unit}.timer")
-    _run("systemctl", "restart", f"{service.unit}.timer")
+    yield from _send_first_heartbeat(service)
+    _run_command("systemctl", "enable", f"{service.unit}.timer")
+    _run_command("systemctl", "restart", f"{service.unit}.timer")
     yield f"started {service.unit}.timer; to start a run now: systemctl start {service.unit}"
 
 
-def _check(service: Service) -> None:
-    if not _RUNNING.is_dir():
+def _check_prerequisites(service: Service) -> None:
+    if not _RUNTIME_UNITS.is_dir():
         raise Problem(
             "systemd does not run on this machine", "use --scheduler=kubernetes, or --write-to=FOLDER"
         )
     if os.geteuid() != 0:
         raise Problem("only root can install units", "run this command with sudo, or use --write-to=FOLDER")
-    if lacking := service.lacking(needed=True):
+    if missing_files := service.lacking(needed=True):
         raise Problem(
-            f"the service has no value for {', '.join(f'${each.name}' for each in lacking)}",
-            f"write each value to its file, readable only by root: {', '.join(map(str, lacking))}",
+            f"the service has no value for {', '.join(f'${path.name}' for path in missing_files)}",
+            f"write each value to its file, readable only by root: {', '.join(map(str, missing_files))}",
         )
 
 
-def _first_heartbeat(service: Service) -> list[str]:
+def _send_first_heartbeat(service: Service) -> list[str]:
     """Run a temporary copy of the service and its drop-ins. Edits to the real one could survive a kill."""
     name = f"clusterspec-heartbeat@{service.plan.name}.service"
-    unit, output = _RUNNING / name, Path("/run", f"{name}.output")
-    _run("systemctl", "daemon-reload")
+    unit, output = _RUNTIME_UNITS / name, Path("/run", f"{name}.output")
+    _run_command("systemctl", "daemon-reload")
     try:
         output.unlink(missing_ok=True)
         unit.write_text(
-            service.trial(_run("systemctl", "cat", f"{service.unit}.service"), output), encoding="utf-8"
+            service.trial(_run_command("systemctl", "cat", f"{service.unit}.service"), output),
+            encoding="utf-8",
         )
-        _run("systemctl", "daemon-reload")
-        ended = subprocess.run(["systemctl", "start", name], capture_output=True, check=False)
-        said = output.read_text(encoding="utf-8", errors="replace").splitlines() if output.exists() else []
-        if ended.returncode or service.plan.proof not in said:
-            state = _run("systemctl", "show", name, "--property=Result,ExecMainStatus").split()
+        _run_command("systemctl", "daemon-reload")
+        process = subprocess.run(["systemctl", "start", name], capture_output=True, check=False)
+        output_lines = (
+            output.read_text(encoding="utf-8", errors="replace").splitlines() if output.exists() else []
+        )
+        if process.returncode or service.plan.proof not in output_lines:
+            state = _run_command("systemctl", "show", name, "--property=Result,ExecMainStatus").split()
             raise NoHeartbeat(
                 "\n  ".join(
                     [
                         "no heartbeat has arrived:",
-                        *(said[-20:] or [f"the service ended with {' '.join(state)}"]),
+                        *(output_lines[-20:] or [f"the service ended with {' '.join(state)}"]),
                     ]
                 ),
                 f"correct this, and install again; the log: journalctl -u {name}",
@@ -244,20 +270,20 @@ def _first_heartbeat(service: Service) -> list[str]:
             subprocess.run(["systemctl", verb, name], capture_output=True, check=False)
         unit.unlink(missing_ok=True)
         output.unlink(missing_ok=True)
-        _run("systemctl", "daemon-reload")
-    return said
+        _run_command("systemctl", "daemon-reload")
+    return output_lines
 
 
-def _run(*argv: str, given: str = "") -> str:
-    done = subprocess.run(argv, input=given, capture_output=True, text=True, check=False)
-    if done.returncode:
+def _run_command(*argv: str, stdin: str = "") -> str:
+    process = subprocess.run(argv, input=stdin, capture_output=True, text=True, check=False)
+    if process.returncode:
         raise NoHeartbeat(
-            f"{' '.join(argv)} failed: {done.stderr.strip()}", "correct this, and install again"
+            f"{' '.join(argv)} failed: {process.stderr.strip()}", "correct this, and install again"
         )
-    return done.stdout
+    return process.stdout
 
 
-def _changed(template: str, **settings: str) -> str:
+def _override_settings(template: str, **settings: str) -> str:
     """Override these keys in a unit template, and drop the parts that refer to a source checkout."""
     lines: list[str] = []
     for line in template[template.index("[Unit]") :].splitlines():
@@ -267,11 +293,11 @@ def _changed(template: str, **settings: str) -> str:
     return "\n".join([*lines, ""])
 
 
-def _headed(unit: str) -> str:
+def _add_header(unit: str) -> str:
     return f"# Written by `clusterspec nightly install`, which replaces it. Keep changes in `systemctl edit`.\n{unit}"
 
 
-def _quoted(word: str) -> str:
+def _quote_word(word: str) -> str:
     """Quote one word for a unit file (see systemd.syntax), escaping % specifiers."""
     if not word.isprintable():
         raise Problem(f"{word!r} has a character that a unit cannot have", "rename it")
