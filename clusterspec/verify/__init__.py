@@ -1,1 +1,1 @@
-"""The verdict on one change: wait until the cluster has settled, and judge only what is new."""
+"""Verifies one change: waits until the cluster has settled, then reports only new problems."""

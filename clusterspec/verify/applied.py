@@ -1,4 +1,4 @@
-"""Whether each consumer of a change has applied it."""
+"""Determines whether each affected Kustomization, HelmRelease or Application has applied a change."""
 
 from __future__ import annotations
 
@@ -14,11 +14,13 @@ from clusterspec.verify.watch import Look
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """What has become of a change. The consumers that are still waited for are in `Look.pending`.
+    """How much of a change was applied. Consumers that are still in progress are in `Look.pending`.
 
-    applied: those that have shown that they have acted on it.
-    unapplied: a line for each part that will not be applied, with the reason. Each forbids green.
-    gaps: what stands still but is not concerned, and what could not be known.
+    Attributes:
+        applied: the consumers that are known to have applied the change.
+        unapplied: a message for each part that will not be applied. Any entry rules out a green verdict.
+        gaps: stalled consumers that the change does not affect, and anything that could not be determined.
+
     """
 
     applied: tuple[Ref, ...] = ()
@@ -27,7 +29,7 @@ class Outcome:
 
 
 def outcome(look: Look) -> Outcome:
-    """Return what the last look shows."""
+    """Classify the consumers by their state in the last observation."""
     stopped = [found for found in look.deliveries if found.stage in {"failed", "held"}]
     applied = [found for found in look.deliveries if found.stage in {"applied", "checking"}]
     concerned = [found for found in stopped if found.may_be_concerned or _is_redeclared(look, found)]
@@ -38,9 +40,9 @@ def outcome(look: Look) -> Outcome:
     return Outcome(
         tuple(found.object for found in applied if found.may_be_concerned),
         tuple(
-            f"{found.object} has not applied it: {found.why}"
+            f"{found.object} has not applied the change: {found.why}"
             + (
-                f"; whether the commit is for it is not known {unknown}"
+                f"; whether the commit affects it is not known {unknown}"
                 if unknown and found.files is None
                 else ""
             )
@@ -58,7 +60,7 @@ def outcome(look: Look) -> Outcome:
 
 
 def _is_redeclared(look: Look, found: Delivery) -> bool:
-    """Whether the commit has changed an Application itself. Those of Flux count that among their files."""
+    """Whether the commit changed an Application's own spec. For Flux, `Delivery.files` covers this."""
     return found.object.kind in argocd.KINDS and any(
         changed.object == found.object and changed.range for changed in look.comparison.differences
     )

@@ -1,4 +1,4 @@
-"""How far the Applications of Argo CD have come with the revisions of their sources."""
+"""Tracks how far each Argo CD Application has progressed in syncing a commit."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from clusterspec.verify.consumers import Delivery, Source, Wanted
 
 
 def applications(snapshot: Snapshot) -> Iterator[tuple[Ref, JsonObject]]:
-    """Yield those of Argo CD; other products have a kind of this name too."""
+    """Yield the Argo CD Applications, ignoring other products' kinds of the same name."""
     for kind in argocd.KINDS:
         for ref, item in snapshot.of(kind).items():
             if argocd.is_application(item):
@@ -51,7 +51,7 @@ def _deliveries(snapshot: Snapshot, wanted: Wanted | None, change: Change) -> It
         return
     branches = _Branches(snapshot, every.values(), wanted, change)
     found = [_of_application(ref, application, branches) for ref, application in every.items()]
-    # Where a comparison fails, Argo CD names no commit. Then that failure is the only sign of it.
+    # When a comparison fails, Argo CD reports no commit, so the failure is the only sign that the commit arrived.
     if not branches.is_fetched and not any(one.stage == "failed" and one.may_be_concerned for one in found):
         found = [replace(one, stage="under way", why="it does not have the commit yet") for one in found]
     yield from found
@@ -76,24 +76,24 @@ def _in_git(application: argocd.Application) -> list[argocd.Source]:
 
 
 def _commits(application: argocd.Application, source: argocd.Source) -> tuple[str, ...]:
-    """Return the commit of a source that was last compared, then those that were synced."""
+    """Return a source's last compared commit, followed by its previously synced commits."""
     earlier = (synced for synced in application.history if _name(synced) == _name(source))
     return tuple(filter(None, (commit_of(found.revision) for found in (source, *earlier))))
 
 
 class _Branches:
-    """Which of the branches that Applications follow have the change, whether or not they have seen it yet.
+    """Determines which tracked branches contain the change, whether or not Argo CD has fetched it yet.
 
     Attributes:
-        is_fetched: some source, also one of Flux, names the commit.
+        is_fetched: at least one Argo CD or Flux source reports the commit.
 
     """
 
     def __init__(
         self, snapshot: Snapshot, every: Iterable[argocd.Application], wanted: Wanted, change: Change
     ) -> None:
-        self.wanted, self.change, self._every = wanted, change, list(every)
-        named = [(source, _commits(one, source)) for one in self._every for source in _in_git(one)]
+        self.wanted, self.change, self._applications = wanted, change, list(every)
+        named = [(source, _commits(one, source)) for one in self._applications for source in _in_git(one)]
         reached = [(source, commits) for source, commits in named if any(map(wanted, commits))]
         of_flux = [found for found in flux_sources.sources(snapshot) if any(map(wanted, found.commits))]
         self.is_fetched = bool(reached or of_flux)
@@ -129,9 +129,9 @@ class _Branches:
         return argocd.DEFAULT_BRANCH in self._reached and self._is_default(branch)
 
     def first_seen(self, source: argocd.Source) -> datetime | None:
-        """Return a time by which the repo server had the commit, which it then gives to every Application."""
+        """Return the earliest time at which the repo server, shared by all Applications, had the commit."""
         times: list[object] = []
-        for application in self._every:
+        for application in self._applications:
             for other in application.compared:
                 if (other.url, other.target) == (source.url, source.target) and self.wanted(other.revision):
                     times.append(application.compared_at)
@@ -164,7 +164,7 @@ def _of_application(ref: Ref, application: argocd.Application, branches: _Branch
 
 
 def _has_looked(application: argocd.Application, source: argocd.Source, branches: _Branches) -> bool:
-    """Whether its status is an answer to the revision."""
+    """Whether an Application's status reflects the target revision."""
     if any(map(branches.wanted, _commits(application, source))):
         return True
     if not (error := application.comparison_error):
@@ -173,7 +173,7 @@ def _has_looked(application: argocd.Application, source: argocd.Source, branches
     earliest = argo_times.earliest(branches.change, source.target)
     if began and earliest and began >= earliest.replace(microsecond=0):
         return True
-    # The error stays as it is for as long as its text does.
+    # The error's transition time does not change while its message stays the same.
     seen = (argo_times.surely_seen(branches.change, source.target), branches.first_seen(source))
     return any(compared and time and compared > time for time in seen)
 
@@ -181,14 +181,14 @@ def _has_looked(application: argocd.Application, source: argocd.Source, branches
 def _beyond_status(
     application: argocd.Application, followed: Sequence[argocd.Source], files: Files, change: Change
 ) -> tuple[Stage, str]:
-    """Return what has become of the parts of a change for which Argo CD starts no sync: removals and hooks."""
+    """Check the parts of a change that trigger no sync in Argo CD: removed objects and changed hooks."""
     left_over, has_synced = application.left_over, application.has_synced_all
     if files is None:
         gone = [] if has_synced else left_over
     else:
         folders = [source.path for source in followed if source.path]
         gone = argo_files.removed(left_over, files, folders, change) if left_over else []
-        # What a chart's values switch off stands in no manifest.
+        # An object that chart values disable does not appear in any changed manifest.
         if not (gone or has_synced) and any(
             "helm" in one.fields or one.chart for one in application.compared
         ):
@@ -198,7 +198,7 @@ def _beyond_status(
     if files and not has_synced:
         last = next((one.revision for one in application.history if _name(one) == _name(followed[0])), "")
         if hooks := argo_files.changed_hooks(files, last, change):
-            return "held", f"only a hook differs ({listed(hooks)}), and for that it starts no sync"
+            return "held", f"only a hook differs ({listed(hooks)}), which does not trigger a sync"
     return "applied", f"it does not prune, and still has {_names(left_over)}" if left_over else ""
 
 

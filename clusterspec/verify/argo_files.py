@@ -1,4 +1,4 @@
-"""Which files of a change go into an Application, and which of them Argo CD passes over although it is content."""
+"""Finds the changed files that affect an Application, and changes that Argo CD ignores while Synced."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _KIND = re.compile(r"(?m)^kind: *['\"]?(\w+)")
 def of_application(
     application: argocd.Application, followed: Sequence[argocd.Source], change: Change
 ) -> Files:
-    """Return the changed files that go into it. followed: its sources in the repository and branch of the change."""
+    """Return the changed files that affect an Application. ``followed`` lists its sources with the change."""
     references = {f"${source.fields['ref']}" for source in followed if source.fields.get("ref")}
     values = [
         path.partition("/")[2]
@@ -36,7 +36,7 @@ def of_application(
         for path in _value_files(source)
         if path.partition("/")[0] in references
     ]
-    # A source with a ref and no path only lends its files.
+    # A source with a ref and no path only provides value files to other sources.
     own = (_of_source(source, change) for source in followed if source.path or not source.fields.get("ref"))
     return together((*own, change.within(*values) if values else frozenset()))
 
@@ -65,7 +65,7 @@ def _is_taken(source: argocd.Source, folder: str, file: str) -> bool:
     options, name = table(source.fields, "directory"), posixpath.relpath(file, folder)
 
     def fits(key: str) -> bool:
-        """Here a wildcard matches slashes too."""
+        """Match the ``include`` or ``exclude`` glob, in which a wildcard also matches slashes."""
         pattern = str(options[key])
         return globs.matches(pattern, name) or any(
             fnmatchcase(name, one) for one in pattern.strip("{}").split(",")
@@ -86,16 +86,16 @@ def _value_files(source: argocd.Source) -> list[str]:
 
 
 def _joined(folder: str, path: str) -> str:
-    """A path that begins with a slash is from the top of the repository."""
+    """Resolve a path against a folder. A leading slash means the repository root."""
     return posixpath.normpath(posixpath.join(folder, path).lstrip("/"))
 
 
 def is_passed_over(
     application: argocd.Application, followed: Sequence[argocd.Source], change: Change
 ) -> bool:
-    """Whether an annotation lets Argo CD take the manifests of the revision before for those of this one."""
+    """Whether manifest-generate-paths makes Argo CD reuse the previous revision's manifests."""
     listed = str(table(application.item, "metadata", "annotations").get(GENERATE_PATHS) or "")
-    # It asks each source by itself, and a chart from elsewhere is always made anew.
+    # Argo CD evaluates each source separately, and always re-renders an external chart.
     if not listed or len(application.compared) > 1 or not followed:
         return False
     watched = change.within(*(_joined(followed[0].path, path) for path in listed.split(";") if path))
@@ -103,7 +103,7 @@ def is_passed_over(
 
 
 def changed_hooks(files: Iterable[str], synced: str, change: Change) -> list[str]:
-    """Return those of these files that have a hook of a sync which the commit of the last sync did not have."""
+    """Return the files with a sync hook that is new or changed since the last synced commit."""
     if (history := change.history) is None:
         return []
     before = synced if history.has([synced]) else change.since
@@ -131,7 +131,7 @@ def _notes(manifest: JsonObject) -> JsonObject:
 def removed(
     left_over: Sequence[AppliedObject], files: frozenset[str], folders: Iterable[str], change: Change
 ) -> list[AppliedObject]:
-    """Return those of the objects that are no longer declared whose manifests this change has taken away."""
+    """Return the unpruned objects whose manifests this change removed."""
     if (history := change.history) is None:
         return []
     dropped = {
@@ -152,7 +152,7 @@ def removed(
 
 
 def _declared(history: History, commit: str, files: Iterable[str]) -> Iterator[tuple[str, str]]:
-    """Yield the kind and the name of each object; of a template only the kind, which a condition may switch off."""
+    """Yield each object's kind and name. For a template, yield only the kinds that it may render."""
     for file in files:
         written = _text(history, commit, file)
         manifests = history.manifests(commit, file)

@@ -1,4 +1,4 @@
-"""Whether an ApplicationSet has looked at a change. It names no revision, so its Applications have to show it."""
+"""Infers from its Applications whether an ApplicationSet processed a change; it reports no revision."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _PARAMETER = re.compile(r"\{\{.*?\}\}")
 
 
 def owns(ref: Ref, application: JsonObject) -> bool:
-    """Whether an ApplicationSet has made an Application."""
+    """Whether an ApplicationSet generated an Application."""
     owners = tables(application["metadata"].get("ownerReferences"))
     return application["metadata"].get("namespace") == ref.namespace and any(
         (owner.get("kind"), owner.get("name")) == (argocd.SET, ref.name) for owner in owners
@@ -33,12 +33,12 @@ def owns(ref: Ref, application: JsonObject) -> bool:
 def stage(
     item: JsonObject, generators: Sequence[argocd.GitGenerator], made: Sequence[JsonObject], change: Change
 ) -> tuple[Stage, str, Files]:
-    """Return how far it has come, why, and the changed files that decide its Applications.
+    """Return an ApplicationSet's stage, the reason, and the changed files that its generators match.
 
-    generators: those that read the branch of the change. made: its Applications.
+    ``generators`` are the Git generators that read the changed branch.
     """
     if change.history is None or change.files is None:
-        unknown = "without a checkout, it is not known whether the change is for its generator"
+        unknown = "without a checkout, it is not known whether the change affects its generator"
         return ("applied", "", None) if _has_written(made, change.earlier) else ("held", unknown, None)
     before, after = (
         {*_found(generators, change.history.tree(commit))} for commit in (change.since, change.commit)
@@ -54,7 +54,7 @@ def stage(
     if not files:
         return "applied", "", files
     since = max(filter(None, (argo_times.committed(change, files), change.earlier)), default=None)
-    # Whatever it has written since, it has read all of the revision for it.
+    # Any write to an Application since then means that the controller has read the whole revision.
     has_looked = _has_written(made, since)
     stale = [place for place in before - after if _is_for(place, made, after)]
     lacking = [place for place in after - before if not _is_for(place, made, before)]
@@ -66,7 +66,7 @@ def stage(
         rewritten and policy in {"create-only", "create-delete"}
     ):
         return "held", f"its policy is {policy}, so {listed(sorted(stale or rewritten))} has no effect", files
-    # A removal leaves no time behind: it shows only if the Applications tell their places.
+    # A deletion leaves no timestamp, so it is visible only if Application paths match the generator's paths.
     untold = before - after if not all(_is_for(place, made, ()) for place in after) else set[str]()
     if awaited := sorted({*stale, *(() if has_looked else (*lacking, *rewritten, *untold))}):
         return "behind", f"no Application shows that it has read {listed(awaited)}", files
@@ -74,11 +74,11 @@ def stage(
 
 
 def _found(generators: Iterable[argocd.GitGenerator], tree: Collection[str]) -> Iterator[str]:
-    """Yield the folders and files of which they make Applications."""
+    """Yield the folders and files from which the generators create Applications."""
     folders = {file[:end] for file in tree for end, letter in enumerate(file) if letter == "/"}
     visible = {folder for folder in folders if "/." not in f"/{folder}"}
     for generator in generators:
-        # A wildcard of files matches slashes, as in `git ls-files`.
+        # In a file generator, a wildcard also matches slashes, as in `git ls-files`.
         fits = _fits_file if generator.of_files else globs.matches
         included = [_PARAMETER.sub("*", pattern) for pattern in generator.included]
         for place in tree if generator.of_files else visible:
@@ -93,7 +93,7 @@ def _fits_file(pattern: str, file: str) -> bool:
 
 
 def _is_for(place: str, made: Iterable[JsonObject], others: Collection[str]) -> bool:
-    """Whether an Application has the folder of a place as its path, and none of some other places explains that."""
+    """Whether an Application's path lies under a generator path, and not under a more specific other one."""
     folder = _folder(place)
     paths = (posixpath.normpath(source.path) for item in made for source in argocd.Application(item).compared)
     rivals = [other for other in map(_folder, others) if globs.covers(folder, other)]
@@ -117,7 +117,7 @@ def _has_written(made: Iterable[JsonObject], since: datetime | None) -> bool:
 
 
 def _is_of_the_set(write: JsonObject) -> bool:
-    """The name of that manager is the name of its program, which differs. It is the one that has set the owner."""
+    """Whether the ApplicationSet controller made a write. Its manager name varies, but it sets the owner."""
     scrubbed = "metadata.ownerReferences" in (write.get("fields") or ())
     return scrubbed or "f:ownerReferences" in table(write, "fieldsV1", "f:metadata")
 

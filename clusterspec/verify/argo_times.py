@@ -1,4 +1,4 @@
-"""When a change reached the repository. Where Argo CD names no revision, only the time tells what a status is of."""
+"""Estimates when a change reached the repository, to date Argo CD statuses that report no revision."""
 
 from __future__ import annotations
 
@@ -12,26 +12,26 @@ from clusterspec.verify.change import Change
 USUAL_DEFAULTS = ("main", "master")
 _PUSH = re.compile(r"(?m)^(?P<commit>\w+) \S+?/(?P<branch>\S+)@\{(?P<time>\d+)\} update by push$")
 _ANSWER = timedelta(seconds=2)
-"""A webhook may reach Argo CD before `git push` has ended."""
+"""A webhook may reach Argo CD this long before `git push` returns."""
 _CACHED = timedelta(minutes=3)
-"""For so long the repo server answers with the revision that it has last seen."""
+"""How long the repo server caches the last revision that it resolved."""
 
 
 def earliest(change: Change, branch: str) -> datetime | None:
-    """Return a time before which no status is of the change; None if nothing tells one."""
+    """Return the earliest time at which a status could reflect the change, or None if unknown."""
     if pushed := _pushed(change, branch):
         return max(filter(None, (pushed - _ANSWER, committed(change))))
     return max(filter(None, (committed(change), change.earlier)), default=change.asked)
 
 
 def surely_seen(change: Change, branch: str) -> datetime | None:
-    """Return a time after which each comparison is of the change; None if nothing tells one."""
+    """Return the time after which every comparison includes the change, or None if unknown."""
     pushed = _pushed(change, branch) or change.asked
     return pushed + _CACHED if pushed else None
 
 
 def committed(change: Change, files: Iterable[str] = ()) -> datetime | None:
-    """Return when its last commit was made, or the last one for these files."""
+    """Return the time of the change's last commit, or of its last commit that touched these files."""
     paths = (f":(top,literal){file}" for file in sorted(files))
     options = ("--max-count=1", "--no-show-signature", "--format=%ct", change.commit, "--", *paths)
     seconds = change.history.said("log", *options) if change.history and change.commit else ""
@@ -39,7 +39,7 @@ def committed(change: Change, files: Iterable[str] = ()) -> datetime | None:
 
 
 def _pushed(change: Change, branch: str) -> datetime | None:
-    """Only the checkout that has pushed knows it."""
+    """Return the push time from the reflog, which only the checkout that pushed has."""
     options = ("--walk-reflogs", "--remotes", "--max-count=200", "--date=unix", "--format=%H %gd %gs")
     log = change.history.said("log", "--no-show-signature", *options) if change.history else ""
     branches = USUAL_DEFAULTS if branch == argocd.DEFAULT_BRANCH else (branch,)

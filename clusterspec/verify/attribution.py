@@ -1,4 +1,4 @@
-"""Lays a new problem on the change that has brought it: first by its own path, and then by ever wider ones."""
+"""Attributes a new problem to a change, searching its own dependency path first and then wider ones."""
 
 from __future__ import annotations
 
@@ -18,12 +18,16 @@ from clusterspec.websites import promises, served
 _CHANGES_SHOWN = 3
 _MAY_BE_OLDER = "no earlier run has looked for this, so it may be older"
 _OF_TWO_SIDES = frozenset({"Client", "IdentityProvider"})
-"""Such a cause says only that an application and its provider disagree."""
+"""The kinds of cause that say only that an application and its identity provider disagree."""
 
 
 @dataclass(frozen=True, slots=True)
 class Attribution:
-    """scenarios: all that were decided now. starts: where the path of one begins."""
+    """Finds the change behind a problem.
+
+    ``scenarios`` holds the current results. ``starts`` returns the objects at which a scenario's dependency path
+    begins.
+    """
 
     comparison: Comparison
     checkout: Checkout
@@ -63,11 +67,11 @@ class Attribution:
 
     @property
     def _deliberate(self) -> list[Difference]:
-        """Somewhere a controller has always written something."""
+        """The changes made by a commit or by hand, excluding the routine writes of controllers."""
         return [changed for changed in self.comparison.differences if changed.range or changed.is_by_hand]
 
     def _counts(self, changes: Sequence[Difference]) -> bool:
-        """A label on the path is no lead while anything anywhere has changed in earnest."""
+        """Whether changes are a plausible cause. Label changes count only if nothing significant changed."""
         return not all(map(_is_only_labelled, changes)) or all(map(suspects.is_slight, self._deliberate))
 
     def _starts(self, entry: Entry) -> Iterator[list[Start]]:
@@ -88,7 +92,7 @@ class Attribution:
         ]
 
     def _sends_another_request(self, websites: Sequence[str]) -> bool:
-        """Whether the login of one is not known to be what it was; if it is, its provider has changed."""
+        """Whether a website's login request may have changed. If it has not, the identity provider changed."""
         earlier = self.comparison.earlier
         records = (
             earlier and earlier.last_result(promises.STILL_SERVED),
@@ -101,19 +105,19 @@ class Attribution:
         return not then or then != now
 
     def _blame(self, changes: Sequence[Difference]) -> Blame:
-        """What an operator has made of a commit has no commit of its own."""
+        """Find the commit behind changes. Objects that an operator generates have no commit of their own."""
         declared = [changed for changed in changes if not _is_derived(changed)] or changes
         found = origin.blame_of(declared, self.checkout)
         if found.candidates or not (found.range or all(map(_is_derived, changes))):
             return found
-        # A variable of Flux changes an object without a change of its manifest.
+        # Flux variable substitution can change an object whose manifest did not change.
         from_git = [changed for changed in self.comparison.differences if changed.range]
         blames = (origin.blame_of([changed], self.checkout) for changed in from_git)
         named = {blame.commit: blame for blame in blames if blame.candidates}
         return next(iter(named.values())) if len(named) == 1 else found
 
     def _of_revisions(self, before: Fingerprint) -> Blame:
-        """A commit may change only what is not read: the value of a Secret."""
+        """Find the commit from the applied revisions, for invisible changes such as a Secret's value."""
         now = self.comparison.now
         moved = ((found.applier, diff.moved(before, now, found.applier)) for found in now.revisions)
         blames = (
@@ -125,7 +129,7 @@ class Attribution:
         return next(iter(named.values())) if len(named) == 1 else Blame()
 
     def _was_looked_for(self, entry: Entry) -> bool:
-        """If not, it may be much older than the change."""
+        """Whether an earlier run checked for this problem. If not, it may be much older than the change."""
         earlier = self.comparison.earlier
         return earlier is not None and any(earlier.last_result(scenario) for scenario in entry.scenarios)
 
@@ -136,7 +140,7 @@ def _is_derived(changed: Difference) -> bool:
 
 
 def _is_only_labelled(changed: Difference) -> bool:
-    """Unlike a mark in the template of its pods, this starts nothing again."""
+    """Whether only metadata changed, which restarts nothing, unlike a change to the pod template."""
     return suspects.is_slight(changed) and all(field.path.startswith("metadata.") for field in changed.fields)
 
 
@@ -158,10 +162,10 @@ def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, firs
 
 
 def _on_the_changed_side(cause: Cause, changes: Sequence[Difference]) -> Cause:
-    """Advice to adapt the other side would make the mistake official."""
+    """Point a login mismatch at the side that changed. Adapting the other side would entrench the mistake."""
     if not changes or origin.as_ref(cause.object).kind not in _OF_TWO_SIDES:
         return cause
     names = text.listed([str(changed.object) for changed in changes], _CHANGES_SHOWN)
-    advice = f"Correct or revert the change of {names}. Only if it is meant, adapt the other side of the login to it."
+    advice = f"Correct or revert the change to {names}. If it is intended, update the other side of the login to match."
     message = f"{cause.object}: {cause.message}"
     return replace(cause, object=str(changes[0].object), message=message, remediation=advice)

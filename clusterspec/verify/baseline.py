@@ -1,4 +1,4 @@
-"""Chooses the run that a change is compared with, so that the same question gets the same answer twice."""
+"""Chooses the baseline run for a change, so that repeating a verification gives the same result."""
 
 from __future__ import annotations
 
@@ -20,12 +20,11 @@ _MOST_RUNS = 60
 
 
 class Baseline:
-    """The last run from before the target was tried.
+    """Selects the last run from before the cluster attempted the target commit.
 
-    Without a target it is the last run of all. If that is a verification, and no object has changed since, it is the
-    run that this was compared with.
-
-    before: the run from just before a command; then nothing is chosen.
+    Without a target, the baseline is the newest run. If that run is a verification and no object has changed since,
+    its baseline is reused.
+    ``before`` is the run from just before a verified command. If given, it is the baseline.
     """
 
     def __init__(self, out: Path, cluster: str, target: Target | None, before: Earlier | None = None) -> None:
@@ -33,7 +32,7 @@ class Baseline:
         self._earlier, self._is_chosen = before, before is not None
 
     def compare(self, snapshot: Snapshot, now: Fingerprint) -> Comparison:
-        """Return the comparison of a look with it."""
+        """Compare a snapshot with the baseline run."""
         if not self._is_chosen:
             self._earlier, self._is_chosen = self._chosen(snapshot, now), True
         target = self._target
@@ -53,7 +52,7 @@ class Baseline:
         )
 
     def _candidates(self, snapshot: Snapshot) -> Iterator[Earlier]:
-        """Yield the runs that have judged the objects, the newest first."""
+        """Yield the saved runs that checked this cluster's objects, newest first."""
         uid = uid_of(snapshot)
         folders = store.folders(self._out)[:_MOST_RUNS]
         for place, folder in enumerate(folders):
@@ -66,13 +65,13 @@ class Baseline:
 
 
 def _has_judged_objects(run: Run) -> bool:
-    """A cluster without any workload has nothing for that scenario to judge."""
+    """Whether a run checked workloads. This includes finding that the cluster has none."""
     results = (result for result in run.scenarios if result.id == SCENARIOS["workloads"].id)
     return any(result.verdict in {*DECIDED, Verdict.UNSUPPORTED} or result.not_judged for result in results)
 
 
 def _of_same_state(later: Sequence[Path], fingerprint: Fingerprint | None) -> list[Path]:
-    """Return the runs that follow one and have seen the same objects, such as the scenarios of a verification."""
+    """Return the subsequent runs that saw the same objects, such as a verification's scenario run."""
     return [*takewhile(lambda folder: _is_same(changes.of_run(folder), fingerprint), reversed(later))][::-1]
 
 
@@ -81,7 +80,10 @@ def _is_same(one: Fingerprint | None, other: Fingerprint | None) -> bool:
 
 
 def _has_tried(earlier: Earlier, target: Target) -> bool:
-    """An Application that cannot read a commit names none."""
+    """Whether a run already included the target commit.
+
+    The run's own target is checked first, because an Application that cannot read a commit does not report it.
+    """
     if target.is_in(str(earlier.run.facts.get(VERIFIED, ""))):
         return True
     revisions = earlier.fingerprint.revisions if earlier.fingerprint else ()

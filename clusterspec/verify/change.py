@@ -1,4 +1,4 @@
-"""The files that a change has written or deleted, and which of them go into a folder's objects."""
+"""The files changed between two commits, and which of them affect a kustomization or chart."""
 
 from __future__ import annotations
 
@@ -19,16 +19,19 @@ from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.revision import History
 
 Files = frozenset[str] | None
-"""Paths from the top of the repository; None if they are not known."""
+"""Paths relative to the repository root, or None if they are unknown."""
 NOTHING = frozenset[str]()
 
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """The files that go into a consumer, before or after the change.
+    """The files from which a Kustomization, HelmRelease or Application is built, before or after the change.
 
-    changed: by each route. generated: for the file of a generator, the names that it generates.
-    dropped: those that went into it only before, whether they were deleted or are no longer listed.
+    Attributes:
+        changed: the changed files, for each route by which files are copied into the artifact.
+        generated: for each input file of a Kustomize generator, the names of the generated objects.
+        dropped: the files used only before the change, because they were deleted or are no longer listed.
+
     """
 
     files: frozenset[str]
@@ -38,11 +41,11 @@ class Reading:
 
 
 class Change:
-    """All that lies between two commits.
+    """The difference between two commits.
 
     Attributes:
-        files: those that differ, a renamed one by both names; None without a checkout that has both commits.
-        comparison: that of the last look at all objects; None before the first.
+        files: the changed files, with both names of a renamed file; None unless a checkout has both commits.
+        comparison: the comparison of the latest full snapshot with the baseline; None before the first snapshot.
         asked: when the verification began.
 
     """
@@ -58,7 +61,7 @@ class Change:
 
     @classmethod
     def up_to(cls, commit: str, history: History, earlier: Iterable[str] = ()) -> Change:
-        """Return that since the newest of some earlier commits which it follows, or else since its parent."""
+        """Return the change from the newest ancestor in ``earlier``, or else from the commit's parent."""
         newest = ""
         for other in sorted(set(earlier) - {"", commit}):
             if history.contains(commit, other) and (not newest or history.contains(other, newest)):
@@ -77,10 +80,10 @@ class Change:
         return text.moment(found.run.started) if found else None
 
     def built_from(self, *folders: str) -> Files:
-        """Return the changed files that go into these folders' objects, before or after the change.
+        """Return the changed files from which these folders' objects are built, before or after the change.
 
-        A kustomization leads to its bases, components, patches and generators' files. A folder without one takes all
-        manifests below it, and a chart its own files and those of the charts that it names by file://.
+        A kustomization includes its bases, components, patches and generator files. A plain folder includes all
+        manifests below it. A chart includes its own files and its file:// dependencies.
         """
         found = self.reading(folders)
         return found.changed[0] if found else None
@@ -88,7 +91,7 @@ class Change:
     def reading(
         self, places: tuple[str, ...], routes: tuple[Route, ...] = ((),), *, whole: bool = False
     ) -> Reading | None:
-        """Return what goes into some folders, charts or files of an artifact. whole: all that it has."""
+        """Return the inputs of folders, charts or files in an artifact. ``whole`` includes all its files."""
         key = places, routes, whole
         if key not in self._readings:
             self._readings[key] = None
@@ -116,7 +119,7 @@ class Change:
         return Reading(every, changed, generated, every - present)
 
     def substituting(self, variables: Iterable[str]) -> set[str]:
-        """Return the files that have one of these as ${NAME}, with or without a default."""
+        """Return the files that refer to any of these variables as ${NAME}, with or without a default."""
         names = "|".join(sorted(name for name in variables if re.fullmatch(r"\w+", name)))
         if not (self.history and names):
             return set()
@@ -127,7 +130,7 @@ class Change:
         return {name.partition(":")[2] for name in found.split("\0") if name}
 
     def manifests(self, commit: str, file: str) -> list[JsonObject]:
-        """Return the mappings in a file; none if it is no YAML, or if a partial clone lacks it."""
+        """Parse the manifests in a file. Return none if it is not YAML or is missing from a partial clone."""
         with suppress(GitFailed):
             return (self.history.manifests(commit, file) if self.history else None) or []
         return []
@@ -141,7 +144,7 @@ class Change:
         return {(str(kind), str(name)) for kind, name in named if kind and name}
 
     def within(self, *places: str) -> Files:
-        """Return the changed files that are these, or lie below them. A place may have `*`, `**` and `{a,b}`."""
+        """Return the changed files at or below these paths, which may contain `*`, `**` and `{a,b}`."""
         if self.files is None:
             return None
         patterns = [posixpath.normpath(place.lstrip("/") or ".") for place in places]
@@ -152,7 +155,7 @@ UNKNOWN = Change()
 
 
 def together(every: Iterable[Files]) -> Files:
-    """Return all of these files. They are not known if a part is not, unless another part has some."""
+    """Return the union of file sets. The result is unknown if one set is unknown and the rest are empty."""
     parts = list(every)
     known = frozenset(file for files in parts for file in files or ())
     return None if None in parts and not known else known

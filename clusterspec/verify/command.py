@@ -1,4 +1,4 @@
-"""Runs the command of a verification in the cluster that is verified."""
+"""Runs the command given to ``clusterspec verify``, making sure that it targets the verified cluster."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def require_same_cluster(words: Sequence[str], access: Kubeconfig, environment: 
 
 
 def require_current_cluster(access: Kubeconfig, inventory: Path) -> None:
-    """Raise ``Problem`` if kubectl would reach another cluster than an inventory that the user has not named."""
+    """Raise ``Problem`` if kubectl's current cluster differs from an implicitly loaded inventory's."""
     current = contexts.read_context(Command((), os.environ, Path.cwd()).resolve_paths())
     if current and not Identities(_WORKSTATION).is_same_cluster(current, access):
         raise Problem(
@@ -40,7 +40,7 @@ def query_identity(access: Kubeconfig) -> str | None:
 
 
 def run(words: Sequence[str], access: Kubeconfig, identity: str | None = None) -> str:
-    """Run a command with a kubeconfig that holds only this cluster; return how it has failed, or "".
+    """Run a command with a kubeconfig that holds only this cluster. Return its error, or "" on success.
 
     Raises:
         Problem: the cluster does not have this identity, or the command selects another cluster.
@@ -73,6 +73,6 @@ def _check_overrides(command: Command, access: Kubeconfig, identities: Identitie
                 f"{setting} leads {Path(command.words[0]).name} to the context {other.context} "
                 f"({other.server}), but the context {access.context} ({access.server}) would be verified, "
                 "and the two do not report the same cluster identity",
-                "name the cluster only before --, by --context or --kubeconfig: the command gets it too",
+                "name the cluster only before --, with --context or --kubeconfig; the command inherits it",
             )
     return [context for _, context in overrides]

@@ -1,4 +1,4 @@
-"""Sets the status of a commit on Gitea, Forgejo or GitHub, whose APIs agree in this request."""
+"""Sets a commit status on Gitea, Forgejo or GitHub, which share this API."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ State = Literal["pending", "success", "failure", "error"]
 CONTEXT = "clusterspec/verify"
 TOKEN_VARIABLE = "CLUSTERSPEC_FORGE_TOKEN"  # noqa: S105 - the name of a variable
 _DESCRIPTION_CHARACTERS = 140
-"""GitHub refuses a longer one."""
+"""GitHub rejects longer descriptions."""
 _SLUG = re.compile(r"[\w.-]+/[\w.-]+")
 _IN_THE_API = ("/api/v1/repos", "/api/v3/repos", "//api.github.com/repos")
 _HINTS = {
     HTTPStatus.UNAUTHORIZED: "the token is not valid",
-    HTTPStatus.FORBIDDEN: "the token needs the right to write statuses (write:repository on Gitea and Forgejo)",
+    HTTPStatus.FORBIDDEN: "the token needs permission to write statuses (write:repository on Gitea and Forgejo)",
     HTTPStatus.NOT_FOUND: "the repository or the commit does not exist, or the token may not see it; "
     "on GitHub Enterprise Server, name it as https://HOST/api/v3/repos/OWNER/NAME",
     HTTPStatus.UNPROCESSABLE_ENTITY: "the repository does not have this commit",
@@ -33,7 +33,7 @@ _HINTS = {
 
 @dataclass(frozen=True, slots=True)
 class Forge:
-    """api: the address below which ``/repos`` is. repository: "owner/name". link: where a status leads."""
+    """A Git hosting API. ``api`` is its base URL, ``repository`` is "owner/name", ``link`` the status URL."""
 
     api: str
     repository: str
@@ -42,9 +42,9 @@ class Forge:
 
     @classmethod
     def of(cls, address: str, environment: Mapping[str, str]) -> Forge:
-        """Return the forge of a repository's web address; for "" that of the workflow which runs this.
+        """Create a client from a repository's web URL, or from the current CI workflow if the URL is "".
 
-        The address may also be that of the repository in the API, as GitHub Enterprise Server needs it.
+        The repository's API URL is also accepted, and is required for GitHub Enterprise Server.
 
         Raises:
             Problem: the address or the token is missing or malformed.
@@ -62,7 +62,7 @@ class Forge:
             raise Problem(f"the commit status needs a token in ${TOKEN_VARIABLE}", "set this variable")
         in_own_workflow = f"{server}/{repository}" == own
         api = (in_own_workflow and environment.get("GITHUB_API_URL")) or _api(server)
-        # Gitea and Forgejo have the number of a run in its address, where GitHub has the id.
+        # A workflow run's URL contains the run number on Gitea and Forgejo, but the run id on GitHub.
         run = environment.get("GITHUB_RUN_NUMBER" if api.endswith("/api/v1") else "GITHUB_RUN_ID")
         link = f"{own}/actions/runs/{run}" if in_own_workflow and run else ""
         return cls(api.rstrip("/"), repository, Secret(TOKEN_VARIABLE, token), link)
@@ -83,7 +83,7 @@ class Forge:
             hint = next((words for code, words in _HINTS.items() if code == rejected.status), "")
             raise Rejected(": ".join(filter(None, (str(rejected), hint))), rejected.status) from None
         if answer.status_code != HTTPStatus.CREATED:
-            raise NotDelivered(f"the answer is {answer.status_code}, and not that of a forge")
+            raise NotDelivered(f"the response is {answer.status_code}; expected 201 from Gitea, Forgejo or GitHub")
 
 
 def _split(address: str) -> tuple[str, str]:
@@ -94,12 +94,12 @@ def _split(address: str) -> tuple[str, str]:
         parts = urlsplit("")
     if "@" in parts.netloc:
         raise Problem(
-            "the address for the commit status has a login", f"put the token into ${TOKEN_VARIABLE}"
+            "the address for the commit status contains credentials", f"put the token into ${TOKEN_VARIABLE}"
         )
     *above, owner, name = ["", *parts.path.strip("/").removesuffix(".git").split("/")]
     if parts.scheme not in {"http", "https"} or not parts.netloc or not _SLUG.fullmatch(f"{owner}/{name}"):
         raise Problem(
-            "the address for the commit status is not that of a repository",
+            "the address for the commit status is not a repository URL",
             "write it like https://git.example.org/ops/cluster",
         )
     return f"{parts.scheme}://{parts.netloc}{'/'.join(above)}", f"{owner}/{name}"

@@ -1,4 +1,4 @@
-"""Tells the findings that a change has brought from those that it has not."""
+"""Separates the findings that a change caused from pre-existing and unrelated ones."""
 
 from __future__ import annotations
 
@@ -19,19 +19,19 @@ from clusterspec.verify.earlier import Earlier
 from clusterspec.websites import promises
 
 Age = Literal["new", "still there", "older"]
-"""older: the earlier run lacks it, but the change has not brought it."""
+""""older" means that the baseline run does not have the finding, but the change did not cause it."""
 _OF_OBJECTS = frozenset(subject.id for subject in SCENARIOS.values())
 _SLACK = timedelta(seconds=30)
-"""Between the clocks of the nodes and that of the API server."""
+"""The tolerated clock skew between the nodes and the API server."""
 
 
 class Comparison:
-    """The comparison of one look at the cluster with an earlier run. Without one, everything is new.
+    """Compares the cluster's current state with a baseline run. Without a baseline, every finding is new.
 
-    is_of_a_commit: a revision is verified, which may well have changed no object. committed: when it was made.
+    ``is_of_a_commit`` says that a commit is being verified, even if it changed no object. ``committed`` is its time.
 
     Attributes:
-        repeated: the results of the earlier run, if this one repeats its scenarios. What passed then must pass now.
+        repeated: the baseline's results, if this run repeats its scenarios. Those that passed then must pass now.
     """
 
     def __init__(
@@ -46,7 +46,7 @@ class Comparison:
 
     @classmethod
     def of_repetition(cls, run: Run) -> Comparison:
-        """Return that with a run whose scenarios are repeated. No object need show the change between the two."""
+        """Compare with a run whose scenarios are repeated. The change need not be visible in any object."""
         comparison = cls(Earlier(run, None), Fingerprint(run.started))
         comparison.repeated = judge(run)
         return comparison
@@ -60,7 +60,7 @@ class Comparison:
         }
 
     def would_have_shown(self, cause: Cause, scenarios: tuple[str, ...]) -> bool:
-        """Whether a repeated run has looked for a finding. Without a repetition, every problem counts."""
+        """Whether the repeated baseline run would have detected a finding. Always true without a repetition."""
         if self.repeated is None:
             return True
         verdicts = {result.scenario.id: result.verdict for result in self.repeated.results}
@@ -69,18 +69,18 @@ class Comparison:
 
     @cached_property
     def differences(self) -> tuple[Difference, ...]:
-        """All that has changed; none if that is not known."""
+        """The objects that changed since the baseline; empty if that is unknown."""
         return changes.differences(self.before, self.now) if self.before else ()
 
     def touches(self, ref: Ref) -> bool:
-        """Whether something on the path of an object has changed, or may have."""
+        """Whether anything on an object's dependency path has changed or may have changed."""
         if self.before is None or any(changed.object.kind == "Node" for changed in self.differences):
             return True
         return bool(self.differences and changes.changed_on_path(self.before, self.now, [ref]))
 
     def age(self, scenario: str, cause: Cause) -> Age:
-        """Return what a finding of a scenario is."""
-        # What is no longer served is a problem only in the first run that misses it.
+        """Classify a scenario's finding as "new", "still there" or "older"."""
+        # A URL that stopped working is a problem only in the first run that notices it.
         if self.earlier is None or (scenario == promises.STILL_SERVED and not cause.warning):
             return "new"
         if not findings.identities(cause).isdisjoint(self._old) or (
@@ -100,16 +100,16 @@ class Comparison:
 
     @staticmethod
     def is_of_objects(scenarios: Iterable[str]) -> bool:
-        """Whether one of these is a scenario of the check, which every verification decides."""
+        """Whether any of these scenarios is a snapshot check, which every verification runs."""
         return not _OF_OBJECTS.isdisjoint(scenarios)
 
     def new(self, scenarios: Iterable[Scenario]) -> Iterator[Cause]:
-        """Yield the new findings by which these have failed."""
+        """Yield the new findings that made these scenarios fail."""
         for scenario in scenarios:
             yield from (cause for cause in scenario.diagnosis if self.age(scenario.id, cause) == "new")
 
     def _has_spread(self, cause: Cause) -> bool:
-        """Whether an object that the change has brought fails too, by a cause that is old."""
+        """Whether a pre-existing cause now also breaks an object that the change touched."""
         changed = {str(found.object) for found in self.differences if _is_active(found)}
         return any(effect in changed and effect not in self._failing for effect in cause.effects)
 

@@ -1,4 +1,4 @@
-"""The sources of a cluster, and the objects that apply what they deliver."""
+"""GitOps sources, and the sync state of their consumers: Kustomizations, HelmReleases and Applications."""
 
 from __future__ import annotations
 
@@ -11,16 +11,19 @@ from clusterspec.findings.ref import Ref
 from clusterspec.kube.gitops import Stage
 
 Wanted = Callable[[str], bool]
-"""Whether a commit is the one that is verified, or has it among its ancestors."""
+"""A predicate for the commit under verification and its descendants."""
 
 
 @dataclass(frozen=True, slots=True)
 class Source:
     """A repository as the cluster has fetched it.
 
-    name: the object of Flux, or the address and branch that Applications share. address: is equal for all that follow
-    one branch. commits: those that it has delivered and still names, the present one first. has_failed: it could not
-    read its newest commit, and so names none.
+    Attributes:
+        name: the Flux source object, or the URL and branch that Argo CD Applications share.
+        commits: the commits that the cluster reports for the source, current one first.
+        address: a key that is equal for all sources that track the same branch.
+        has_failed: the source could not read its newest commit, and so does not report it.
+
     """
 
     name: str
@@ -32,17 +35,20 @@ class Source:
 
     @property
     def revision(self) -> str:
-        """The present commit, in words."""
+        """The abbreviated current commit, or "no commit"."""
         return short(self.commits[0]) if self.commits else "no commit"
 
 
 @dataclass(frozen=True, slots=True)
 class Delivery:
-    """How far a consumer has come: a Kustomization, a HelmRelease, an Application, or what generates these.
+    """The sync state of a Kustomization, HelmRelease, Application or ApplicationSet.
 
-    why: for the stage "applied", what it has left undone on purpose. folder: its path in the source.
-    files: those of the change that go into it; None if that is not known.
-    due: if it is behind, when it will look again by itself; None if that is not known.
+    Attributes:
+        why: the reason for the stage; for "applied", anything that was deliberately left undone.
+        folder: the consumer's path in the source.
+        files: the changed files that affect the consumer; None if unknown.
+        due: the next scheduled reconciliation of a consumer that is behind; None if unknown.
+
     """
 
     object: Ref
@@ -55,10 +61,10 @@ class Delivery:
 
     @property
     def may_be_concerned(self) -> bool:
-        """Whether the change is not known to be only for others."""
+        """Whether the change affects, or may affect, this consumer."""
         return self.files is None or bool(self.files)
 
 
 def short(commit: str) -> str:
-    """Return the beginning of a commit, as people quote it."""
+    """Abbreviate a commit SHA."""
     return commit[:SHORT_COMMIT]

@@ -1,4 +1,4 @@
-"""How far Flux and Argo CD have come with the revisions of their sources."""
+"""Combines the sources and sync states of Flux and Argo CD."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the saved runs from before a change have found."""
+"""Looks up findings in the runs that were saved before a change."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.websites import promises
 
 COMPARED_WITH = "compared with"
-"""Among the facts of a verification's run: the id of the earlier one."""
+"""The key of the fact in which a verification stores the id of its baseline run."""
 VERIFIED = "verified commit"
-"""Among them too: what it has waited for."""
+"""The key of the fact in which a verification stores the commit that it waited for."""
 NO_RUN = "no run"
 DECIDED = frozenset({Verdict.PASS, Verdict.FAIL})
 _MOST_RUNS_SEARCHED = 20
@@ -28,7 +28,7 @@ _MOST_RUNS_SEARCHED = 20
 
 @dataclass(frozen=True)
 class Earlier:
-    """The last run that has judged the objects before the change, with the folders of all runs before the change."""
+    """The last run that checked the cluster's objects before a change, and the folders of all prior runs."""
 
     run: Run
     fingerprint: Fingerprint | None
@@ -37,11 +37,11 @@ class Earlier:
 
     @property
     def causes(self) -> list[Cause]:
-        """All that this run has found, also what was accepted or only a warning."""
+        """All findings of the run, including warnings and accepted findings."""
         return [cause for scenario in self.run.scenarios for cause in _found_by(scenario)]
 
     def last_result(self, scenario: str, hosts: tuple[str, ...] = ()) -> Scenario | None:
-        """Return the last verdict on a scenario, which not every run has. hosts: one of them must have been asked."""
+        """Return a scenario's latest pass or failure. If ``hosts`` are given, it must cover one of them."""
         decided = (result for result in self._results(scenario) if result.verdict in DECIDED)
         return next((result for result in decided if has_asked(result, hosts)), None)
 
@@ -61,7 +61,7 @@ class Earlier:
         )
 
     def is_outdated(self, result: Scenario, cause: Cause) -> bool:
-        """Whether the path of a failure changed after an older run had seen it, so that it may have been mended."""
+        """Whether a failure's dependencies changed after an older run saw it, so it may have been fixed."""
         runs = ((folder, run) for folder, run in self._loaded.items() if run and run.id < self.run.id)
         folder = next((folder for folder, run in runs if any(each is result for each in run.scenarios)), None)
         then, later = folder and changes.of_run(folder), self.fingerprint
@@ -70,7 +70,7 @@ class Earlier:
         starts = [*map(origin.as_ref, filter(None, (cause.object, *cause.affects, *cause.hosts)))]
         if any(start.kind == "Host" or start in later.objects for start in starts):
             return bool(changes.changed_on_path(then, later, starts))
-        # Of another cause no path is known, but the change on which that run has laid it.
+        # Other causes have no known dependency path, so use the change to which that run attributed them.
         named = " ".join(f"{old.object} {old.change}" for old in result.diagnosis)
         return any(str(changed.object) in named for changed in changes.differences(then, later))
 
@@ -92,7 +92,7 @@ def last_served(out: Path, snapshot: Snapshot, cluster: str) -> Scenario | None:
 
 
 def uid_of(snapshot: Snapshot) -> str:
-    """Return what tells a cluster from one of the same name; "" if the user cannot read it."""
+    """Return the kube-system UID, which identifies the cluster, or "" if the user cannot read it."""
     return str(part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", ""))
 
 
@@ -101,7 +101,7 @@ def _found_by(scenario: Scenario) -> tuple[Cause, ...]:
 
 
 def has_asked(result: Scenario, hosts: tuple[str, ...]) -> bool:
-    """Whether a scenario has looked at one of these hosts; only those about websites may ask some and not others."""
+    """Whether a scenario covered any of these hosts. Only website scenarios can cover a subset."""
     observed = {seen.what for step in result.steps for seen in step.observations}
     named = {host for cause in _found_by(result) for host in cause.affects}
     is_of_hosts = result.id in promises.OF_HOSTS
@@ -109,7 +109,7 @@ def has_asked(result: Scenario, hosts: tuple[str, ...]) -> bool:
 
 
 def of_cluster(folder: Path, uid: str, name: str) -> Run | None:
-    """Return a saved run, unless it is of another cluster or of this one before its rebuild, or had a fault."""
+    """Load a saved run, unless it is unfinished, had injected faults, or is from another cluster build."""
     with suppress(store.UnreadableRun):
         run = store.load(folder)
         is_same = run.identity == uid if uid and run.identity else run.cluster == name

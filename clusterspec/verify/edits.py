@@ -1,4 +1,4 @@
-"""What a change has done to one object: which keys of a ConfigMap or a Secret, or which fields of a specification."""
+"""Finds which ConfigMap or Secret keys, or which spec fields, a change edited in one object."""
 
 from __future__ import annotations
 
@@ -15,23 +15,24 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.verify.change import Change, Files
 
 ANY = "*"
-"""Among keys: one whose name is not known."""
+"""A placeholder for a changed key whose name is unknown."""
 _GENERATORS = {"ConfigMap": "configMapGenerator", "Secret": "secretGenerator"}
 _ASSIGNMENT = re.compile(r"(\w+)=(.*)", re.DOTALL)
 
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """files: in which it was made; None if only the cluster shows it."""
+    """The changed keys of an object. ``files`` holds the edit, or is None if only the cluster shows it."""
 
     keys: frozenset[str] = frozenset()
     files: Files = frozenset()
 
 
 def edit(change: Change, ref: Ref, files: Collection[str], generated: Mapping[str, Collection[str]]) -> Edit:
-    """Return that of an object, by the checkout, or else by the earlier run.
+    """Return the keys that changed in an object, according to the checkout or else the baseline run.
 
-    files: the changed ones of its applier. generated: for the file of a generator, the names that it generates.
+    ``files`` are the changed files of the object's Kustomization. ``generated`` maps each input file of a Kustomize
+    generator to the names of the generated objects.
     """
     sides: tuple[dict[str, set[str]], ...] = ({}, {})
     declaring: set[str] = set()
@@ -64,7 +65,7 @@ def _keys(found: Difference) -> Iterator[str]:
 
 
 def _of_file(change: Change, commit: str, file: str, _: Ref) -> Iterator[tuple[str, object]]:
-    """The file of a generator is a list of variables, or the value of one key."""
+    """Yield the keys and values of a generator's input: an env file, or the content of a single key."""
     content = change.history.said("cat-file", "blob", f"{commit}:{file}") if change.history else ""
     lines = [line.strip() for line in content.splitlines() if line.strip()[:1] not in {"", "#"}]
     assignments = [*filter(None, map(_ASSIGNMENT.fullmatch, lines))]
@@ -99,7 +100,7 @@ def _declared(manifest: JsonObject, kind: str) -> JsonObject:
 
 
 def _normal(value: object) -> str:
-    """A comment or another order in the values of a chart makes no new release."""
+    """Normalize YAML, because comments and key order in chart values do not trigger a new release."""
     try:
         read = yaml.safe_load(value) if isinstance(value, str) else value
         return yaml.safe_dump(read if isinstance(read, dict) else value, sort_keys=True)

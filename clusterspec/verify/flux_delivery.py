@@ -1,4 +1,4 @@
-"""How far Flux has come with a change: for each consumer, a sign that it has acted on it, or why there is none."""
+"""Determines whether each Flux Kustomization and HelmRelease has applied a change, and if not, why."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def deliveries(
     unhealthy: Collection[Ref],
     sources: Sequence[Source],
 ) -> list[Delivery]:
-    """Return the stage of each Kustomization, and of the HelmReleases that may be concerned."""
+    """Return the stage of each Kustomization, and of the HelmReleases that may be affected."""
     inputs = Inputs(snapshot, change, Progress(snapshot, wanted, change, sources))
     own = {ref: _by_its_status(snapshot, ref) for ref in snapshot.of("Kustomization")}
     found = [
@@ -38,7 +38,7 @@ def deliveries(
     ]
     pinned = {ref for ref, content in inputs.contents.items() if _is_pinned(inputs, content)}
     taken = {file for one in found if one.object not in pinned for file in one.files or ()}
-    # What the followers of the branch apply, a consumer of a tag or another branch is meant to get later.
+    # A consumer pinned to a tag or another branch is expected to lag behind those that track this branch.
     found = [
         replace(one, files=one.files - taken) if one.object in pinned and one.files else one for one in found
     ]
@@ -54,7 +54,7 @@ def _by_its_status(snapshot: Snapshot, ref: Ref) -> Delivery:
     kustomization = flux.Kustomization(snapshot.get(ref))
     source = flux.Source(snapshot.get(kustomization.source))
     stage, why = kustomization.stage(source.revision)
-    # A missing path ends an attempt before its revision is noted, so only the time tells which one has failed.
+    # With a missing path, Flux fails before recording the revision, so only timestamps show which revision failed.
     if (
         stage == "failed"
         and kustomization.attempted != source.revision
@@ -67,7 +67,7 @@ def _by_its_status(snapshot: Snapshot, ref: Ref) -> Delivery:
 def _unless_blocked(
     snapshot: Snapshot, ref: Ref, found: Mapping[Ref, Delivery], unhealthy: Collection[Ref]
 ) -> Delivery:
-    """A Kustomization that waits, directly or through others, for one that cannot become ready is held."""
+    """Mark a Kustomization as held if it depends, even indirectly, on one that cannot become ready."""
     queue, seen = [ref] if found[ref].stage == "waiting" else [], {ref}
     while queue:
         for needed in flux.Kustomization(snapshot.get(queue.pop())).dependencies:
@@ -84,7 +84,7 @@ def _unless_blocked(
 
 
 def _with_change(inputs: Inputs, found: Delivery) -> Delivery:
-    """Its status is about what its source has now, and about the settings as they were when it last looked."""
+    """Adjust a Kustomization's stage for changes that its source or variables have not delivered yet."""
     kustomization, content = (
         flux.Kustomization(inputs.snapshot.get(found.object)),
         inputs.contents[found.object],
@@ -124,9 +124,9 @@ def _may_use(change: Change, content: Content, setting: Setting) -> bool:
 def _unread(
     inputs: Inputs, kustomization: flux.Kustomization, content: Content, settings: Sequence[Setting]
 ) -> str:
-    """Return what has changed without waking it."""
+    """Describe an input that changed without triggering a reconciliation, or return ""."""
     source, ended = flux.Source(inputs.snapshot.get(kustomization.source)), kustomization.reconciled
-    # The revision of a composed source may be that of another of its parts.
+    # A composed source may report the revision of a part that did not change.
     is_composed = commit_of(source.revision) and any(way.route for way in content.ways)
     if is_composed and source.fetched and (ended is None or ended < source.fetched):
         return f"the new content of {kustomization.source}"
@@ -137,7 +137,10 @@ def _unread(
 def _has_substituted(
     snapshot: Snapshot, kustomization: flux.Kustomization, content: Content, setting: Setting
 ) -> bool:
-    """A commit wakes all Kustomizations at once, so one may read a ConfigMap just before another writes it."""
+    """Whether a Kustomization has used the new values of its substitution variables.
+
+    A commit triggers all Kustomizations at once, so one may read a ConfigMap just before another updates it.
+    """
     written, ended = setting.written, kustomization.reconciled
     if written is None or ended is None or ended < written:
         return written is None
@@ -153,7 +156,7 @@ def _has_substituted(
 
 
 def _awaited(snapshot: Snapshot, kustomization: flux.Kustomization) -> set[Ref]:
-    """Return those that apply each revision before it does."""
+    """Return the dependencies that share a Kustomization's source, and so apply each revision before it."""
     queue, found = [kustomization], set[Ref]()
     while queue:
         for needed in set(queue.pop().dependencies) - found:

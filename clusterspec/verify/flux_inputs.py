@@ -1,4 +1,4 @@
-"""Which parts of a change go into each Kustomization and HelmRelease."""
+"""Works out which parts of a change affect each Kustomization and HelmRelease."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ from clusterspec.verify.flux_sources import Lag, Progress, Way
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """What a consumer takes from its source.
+    """The files that a Kustomization or HelmRelease takes from its source.
 
-    changed: by each way from the commit's repository, the changed files. reading: None if it is not known, or if some
-    of it comes from another repository.
+    ``changed`` pairs each source chain from the commit's repository with its changed files. ``reading`` holds all
+    input files, or None if they are unknown or partly come from another repository.
     """
 
     changed: tuple[tuple[Way, Files], ...] = ()
@@ -32,12 +32,12 @@ class Content:
 
     @property
     def files(self) -> Files:
-        """Those of all ways."""
+        """The changed files of all source chains."""
         return together(files for _, files in self.changed)
 
     @property
     def ways(self) -> list[Way]:
-        """Those by which the change may come."""
+        """The source chains through which the change may arrive."""
         return [way for way, files in self.changed if files != NOTHING]
 
 
@@ -52,19 +52,19 @@ class Setting:
 
 
 class Inputs:
-    """Of one look at the cluster."""
+    """The changed inputs of the Flux objects in one snapshot."""
 
     def __init__(self, snapshot: Snapshot, change: Change, progress: Progress) -> None:
         self.snapshot, self.change, self.progress = snapshot, change, progress
 
     @cached_property
     def contents(self) -> dict[Ref, Content]:
-        """That of each Kustomization."""
+        """The source content of each Kustomization."""
         every = {ref: flux.Kustomization(item) for ref, item in self.snapshot.of("Kustomization").items()}
         return {ref: self.content(one.source, (one.path, *one.components)) for ref, one in every.items()}
 
     def content(self, source: Ref, places: Sequence[str]) -> Content:
-        """Return what these folders and files of a source have of the change."""
+        """Return the part of the change that affects these folders and files of a source."""
         every = [*flux_sources.ways(self.snapshot, source)]
         own = [way for way in every if self.progress.standing(way.links[0]) != "foreign"]
         if not own:
@@ -72,7 +72,7 @@ class Inputs:
         routes = tuple(way.route for way in own)
         reading = self.change.reading(tuple(places), routes)
         if reading and not reading.files and len(own) < len(every):
-            # What another repository's kustomization takes of them cannot be read.
+            # The kustomization is in another repository and cannot be read, so assume that it uses every file.
             reading = self.change.reading((".",), routes, whole=True)
         # Which folder of a repository has been packed into an OCI artifact is not recorded.
         is_packed = any(way.links[0].kind != "GitRepository" for way in own)
@@ -82,23 +82,23 @@ class Inputs:
         return Content(tuple(zip(own, reading.changed, strict=True)), reading if own == every else None)
 
     def lag(self, content: Content) -> Lag | None:
-        """Return where the change stands still on its way to a consumer."""
+        """Return where the change is delayed on its way to a consumer, if anywhere."""
         lags = [*filter(None, map(self.progress.lag, content.ways))]
         return min(lags, key=lambda lag: lag[0] != "held", default=None)
 
     def redeclared(self, ref: Ref) -> Files:
-        """Return the files by which the change has edited the specification of an object, unless only to suspend it."""
+        """Return the files in which the change edited an object's spec, ignoring ``spec.suspend``."""
         found = self._edit(ref)
         return found.files if found.keys - {"suspend"} else NOTHING
 
     def of_sources(self, source: Ref) -> tuple[Files, Lag | None]:
-        """Return the files by which it has edited the sources of a consumer, and which of these has not acted."""
+        """Return the files that edited a consumer's sources, and the first such source not yet reconciled."""
         links = {link for way in flux_sources.ways(self.snapshot, source) for link in way.links}
         edited = {link: files for link in sorted(links) if (files := self.redeclared(link)) != NOTHING}
         return together(edited.values()), next(self._unseen(edited), None)
 
     def settings(self, named: Iterable[tuple[Ref, str]]) -> Iterator[Setting]:
-        """Yield those that the change has edited. named: each with the key that is read, or "" for all."""
+        """Yield the edited ConfigMaps and Secrets. ``named`` pairs each with the key in use, or "" for all."""
         for ref, key in named:
             found = self._edit(ref)
             if found.keys and (not key or not found.keys.isdisjoint({key, ANY})):
@@ -115,7 +115,7 @@ class Inputs:
             elif source.has_failed and source.has_seen_its_spec:
                 yield "failed", f"{ref} fails with {source.ready.get('reason')}"
             elif source.item and not source.is_ready:
-                yield "behind", f"{ref} has not acted on its new specification yet"
+                yield "behind", f"{ref} has not reconciled its new spec yet"
 
     def _edit(self, ref: Ref) -> Edit:
         content = self.contents.get(self._applier(ref) or Ref("", "", ""), Content())

@@ -1,4 +1,4 @@
-"""What a Kustomization leaves undone although it reports success for a revision."""
+"""Detects changes that a Kustomization did not apply although it reports success for the revision."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ _AFFIXES = ("namePrefix", "nameSuffix")
 
 
 def unless_left_undone(inputs: Inputs, found: Delivery, unread: Collection[str]) -> Delivery:
-    """Return it as held if it has passed over a new file or an edited object, or has kept a deleted one.
+    """Mark a delivery as held if Flux ignored a new file or an edited object, or kept a deleted object.
 
-    unread: the changed files that go into no consumer.
+    ``unread`` holds the changed files that no consumer uses.
     """
     content = inputs.contents.get(found.object)
     if found.stage != "applied" or content is None or content.reading is None:
@@ -47,11 +47,11 @@ def _some(names: Sequence[str]) -> str:
 
 
 def _unlisted(change: Change, read: Collection[str], unread: Collection[str]) -> Iterator[str]:
-    """Yield the new manifests that nothing reads, although the nearest older kustomization above them is read."""
+    """Yield new manifests that nothing includes, although the nearest kustomization above them is in use."""
     if change.history is None or not unread:
         return
     before = change.history.tree(change.since)
-    # The change of another cluster's kustomization may be what lists them.
+    # A changed kustomization of another cluster may list these files.
     if any(file in before and posixpath.basename(file) in KUSTOMIZATIONS for file in unread):
         return
     moved = set(before.values())
@@ -66,7 +66,7 @@ def _unlisted(change: Change, read: Collection[str], unread: Collection[str]) ->
 
 
 class _Objects:
-    """Those of a Kustomization whose manifests are in the changed files."""
+    """The objects of a Kustomization whose manifests are in the changed files."""
 
     def __init__(self, inputs: Inputs, applier: Ref, files: frozenset[str], reading: Reading) -> None:
         self._snapshot, self._change, self._reading = inputs.snapshot, inputs.change, reading
@@ -76,7 +76,7 @@ class _Objects:
         self._now = self._manifests(self._change.commit, files - reading.dropped)
 
     def unpruned(self) -> Iterator[str]:
-        """Yield those that were removed from Git, and still exist."""
+        """Yield the objects that were removed from Git but still exist."""
         listed, prunes = appliers.inventory(self._item), table(self._item, "spec").get("prune") is not False
         left = [ref for ref in self._live if ref not in listed] if listed else []
         removed = self._before.keys() - self._now.keys()
@@ -87,7 +87,7 @@ class _Objects:
                 yield f"{ref} ({mark})"
 
     def skipped(self) -> Iterator[str]:
-        """Yield those that were added or edited, and have a mark in Git or in the cluster that keeps Flux away."""
+        """Yield added or edited objects that Flux skips because of a label or annotation, in Git or live."""
         for (kind, name), manifests in self._now.items():
             before = [*map(_without_marks, self._before.get((kind, name), ()))]
             for manifest in (one for one in manifests if _without_marks(one) not in before):
@@ -98,9 +98,9 @@ class _Objects:
                     yield f"{kind} {name} ({mark})"
 
     def _common_metadata(self, kind: str, name: str) -> Iterator[JsonObject]:
-        """Yield what the Kustomization, and each kustomization above the object's file, adds to all its objects.
+        """Yield the common labels and annotations from the Kustomization and the enclosing kustomizations.
 
-        Flux does not write such a mark to an object that exists, so the cluster need not show it.
+        Flux does not write a skip annotation to an existing object, so it may be visible only in Git.
         """
         yield {"metadata": table(self._item, "spec", "commonMetadata")}
         commit = self._change.commit
@@ -124,7 +124,7 @@ class _Objects:
         return found
 
     def _named(self, refs: Sequence[Ref], kind: str, name: str, namespace: object = None) -> list[Ref]:
-        """Return those that a manifest may have become. Kustomize can change its name and its namespace."""
+        """Return the live objects that may match a manifest. Kustomize can change its name and namespace."""
         similar = [ref for ref in refs if ref.kind == kind and name in ref.name]
         named = [ref for ref in similar if ref.name == name] or (
             similar if similar and self._renames() else []
@@ -139,7 +139,7 @@ class _Objects:
 
 
 def _without_marks(manifest: JsonObject) -> JsonObject:
-    """A commit that only sets a mark has had its effect."""
+    """Remove Flux's own labels and annotations, since a commit that only sets these needs no apply."""
     metadata = table(manifest, "metadata")
     own = {
         part: {key: value for key, value in table(metadata, part).items() if flux.GROUP not in str(key)}

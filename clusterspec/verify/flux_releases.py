@@ -1,4 +1,4 @@
-"""How far the HelmReleases have come that a change concerns. This rests on the source of helm-controller 1.6."""
+"""Tracks the HelmReleases that a change affects. The logic follows the source of helm-controller 1.6."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _ONLY_NEW_VERSIONS = "its chart is only released with a new version in Chart.yam
 
 
 def deliveries(inputs: Inputs) -> Iterator[Delivery]:
-    """Yield those whose specification, values, chart or source the change may have edited."""
+    """Yield the state of each HelmRelease whose spec, values, chart or source may have changed."""
     for ref, item in inputs.snapshot.of("HelmRelease").items():
         release = flux.HelmRelease(item)
         chart = Derived(inputs.snapshot.get(release.chart))
@@ -44,7 +44,7 @@ def deliveries(inputs: Inputs) -> Iterator[Delivery]:
 
 
 def _unpacked(inputs: Inputs, chart: Derived, content: Content) -> Lag | None:
-    """By default source-controller keeps the package that it has of a version, whatever the files say now."""
+    """Detect a chart edit without a version bump, which source-controller ignores by default."""
     if not (content.files and chart.needs_new_version):
         return None
     change, read = inputs.change, flux.Source(inputs.snapshot.get(chart.maker)).fetched
@@ -88,7 +88,7 @@ def _unreleased(
         if setting.written and not (acted and acted >= setting.written):
             command = f"flux reconcile helmrelease {ref.name} -n {ref.namespace}"
             return "behind", f"it has made no release with the new values of {setting.object} (`{command}`)"
-    # The revision of a generated artifact may be that of a part which has not changed.
+    # A generated artifact may report the revision of a part that did not change.
     is_told = (
         release.chart.kind != "ExternalArtifact" or not content.files or chart.revision.endswith(chart.digest)
     )
@@ -96,5 +96,5 @@ def _unreleased(
         acted and chart.fetched and (acted > chart.fetched if is_told else acted >= chart.fetched)
     )
     if chart.revision and not (is_later or (is_told and release.has_tried(chart))):
-        return "behind", f"it has not released what {release.chart} has now"
+        return "behind", f"it has not released the current revision of {release.chart}"
     return ("failed", f"it fails with {reason}") if release.has_failed else None

@@ -1,4 +1,4 @@
-"""The ways by which a repository's files reach what Flux applies, and where a commit stands still on them."""
+"""Follows a commit through chains of Flux sources, and finds where it is delayed."""
 
 from __future__ import annotations
 
@@ -16,20 +16,24 @@ from clusterspec.verify.change import Change
 from clusterspec.verify.consumers import Source, Wanted, short
 
 Standing = Literal["has it", "follows", "elsewhere", "foreign"]
-"""follows: the branch of the commit. elsewhere: another branch or a tag of its repository."""
+"""How a source relates to a commit.
+
+"has it": the source has fetched the commit. "follows": it tracks the commit's branch. "elsewhere": it tracks a tag or
+another branch of the same repository. "foreign": it tracks another repository.
+"""
 Lag = tuple[Stage, str]
 
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """links: from the source that fetches, over those that copy or pack, to the one that a consumer names."""
+    """A chain of sources: the one that fetches, any that copy or package, and the one a consumer uses."""
 
     links: tuple[Ref, ...]
     route: Route = ()
 
 
 def ways(snapshot: Snapshot, ref: Ref, seen: tuple[Ref, ...] = ()) -> Iterator[Way]:
-    """Yield those that end at a source."""
+    """Yield the source chains that end at a source."""
     inputs = [*_inputs(snapshot, ref)]
     if not inputs or ref.kind == "GitRepository":
         yield Way((ref,))
@@ -51,7 +55,7 @@ def _inputs(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[Ref, Route]]:
 
 
 def sources(snapshot: Snapshot) -> Iterator[Source]:
-    """Yield those that fetch for a Kustomization, and the repositories from which a chart is made."""
+    """Yield the root sources of all Kustomizations, and the GitRepositories from which charts are built."""
     for item in snapshot.of("Kustomization").values():
         kustomization = flux.Kustomization(item)
         for way in ways(snapshot, kustomization.source):
@@ -70,7 +74,7 @@ def _source(snapshot: Snapshot, ref: Ref, *earlier: str) -> Source:
 
 
 class Progress:
-    """How far a commit has come through the sources. every: also those of Argo CD."""
+    """Tracks a commit through the sources. The list of sources also includes Argo CD's."""
 
     def __init__(
         self, snapshot: Snapshot, wanted: Wanted | None, change: Change, every: Sequence[Source]
@@ -80,7 +84,7 @@ class Progress:
         self._reached = [source for source in every if wanted and any(map(wanted, source.commits))]
 
     def standing(self, root: Ref) -> Standing:
-        """Return what a source that fetches has to do with the commit."""
+        """Return how a root source relates to the commit."""
         source, history = self._sources.get(str(root)), self._change.history
         if source is None or self._wanted is None:
             return "foreign"
@@ -92,7 +96,7 @@ class Progress:
             for other in self._reached
             if other.address.partition(" ")[0] == place or not set(other.commits).isdisjoint(source.commits)
         ]
-        # A commit tells a repository better than an address: a mirror or a Service has another one.
+        # Shared commits identify a repository better than its URL, which differs for a mirror or a Service.
         if history and self._change.files is not None and any(map(history.resolved, source.commits[:1])):
             same = self._reached
         elif not same and (self._reached or self._change.files is not None):
@@ -105,13 +109,13 @@ class Progress:
         return "follows" if is_on_its_branch or not same or root.kind != "GitRepository" else "elsewhere"
 
     def lag(self, way: Way) -> Lag | None:
-        """Return where the commit stands still on a way, if it does."""
+        """Return where the commit is delayed in a source chain, if anywhere."""
         root, source = way.links[0], flux.Source(self._snapshot.get(way.links[0]))
         standing, has = self.standing(root), short(commit_of(source.origin)) or "no commit"
         if standing == "elsewhere":
             return "held", f"{root} follows {source.reference}, which is at {has}"
         if standing == "follows":
-            return _stopped(root, source) or ("behind", f"{root} has {has}, and not the commit yet")
+            return _stopped(root, source) or ("behind", f"{root} is at {has}, and has not fetched the commit yet")
         return next(filter(None, map(self._of_link, way.links, way.links[1:])), None)
 
     def _of_link(self, origin: Ref, ref: Ref) -> Lag | None:
@@ -133,5 +137,5 @@ def _stopped(ref: Ref, resource: flux.Resource) -> Lag | None:
         return "held", f"{ref} is suspended"
     reason = resource.ready.get("reason")
     if resource.is_stalled:
-        return "held", f"{ref} has given up with {reason}"
+        return "held", f"{ref} is stalled with {reason}"
     return ("behind", f"{ref} fails with {reason}") if resource.has_failed else None

@@ -1,4 +1,4 @@
-"""``nightly --gate``: a verification in two commands, which run a night's scenarios before and after an upgrade."""
+"""``nightly --gate``: run the nightly scenarios before and after an upgrade, and compare the results."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ STEPS = ("before", "after")
 
 
 def run(order: Order, step: str) -> command.Result:
-    """Run one of the steps, and print its outcome. Of a Job's shards, only the first is the gate."""
+    """Run the "before" or "after" step and print its outcome. In a sharded Job, only shard 0 does this."""
     if order.shard and order.shard.number:
         return command.run(order)
 
@@ -61,7 +61,7 @@ def after(order: Order) -> tuple[Outcome, str]:
 
 
 def advice(then: Run, now: Run) -> tuple[Outcome, str]:
-    """Return the verdict of ``verify`` on two runs, with one line that says what to do with the upgrade."""
+    """Compare two runs as ``verify`` does, and advise whether to keep the upgrade."""
     comparison, judged = Comparison.of_repetition(then), judge(now)
     found = verdict.compare(comparison, [digest(now, judged)], now.scenarios)
     if found.colour == "red":
@@ -76,7 +76,7 @@ def advice(then: Run, now: Run) -> tuple[Outcome, str]:
 
 
 def _whole_run(order: Order) -> tuple[Run | None, str]:
-    """Return a run of the profile that has come to its end, or else why there is none."""
+    """Run the profile. Return the run if it finished, or else the reason why it did not."""
     missing = order.preflight()
     found = specification(order, order.inventory.nightly.deadline)
     if found.run and found.run.finished and not found.run.interrupted:
@@ -88,7 +88,7 @@ def _damage(found: Verification, passed: Mapping[str, str]) -> str:
     breaking = [entry for entry in found.problems if not passed.keys().isdisjoint(entry.scenarios)]
     further = _listed(entry.cause for entry in found.problems if entry not in breaking)
     if not breaking:
-        return f"it brought {further}"
+        return f"it introduced {further}"
     causes = [*dict.fromkeys(entry.cause.name for entry in breaking if entry.cause.name)]
     why = f" ({text.listed(causes)})" if causes else ""
     return f"it broke {_titles_of(breaking, passed)}{why}{further and f'; also new: {further}'}"
@@ -98,7 +98,7 @@ def _doubt(found: Verification, names: Mapping[str, str]) -> str:
     if unseen := [entry for entry in found.unobserved if not entry.cause.object or entry.cause.suspect]:
         return f"nothing is known about {_titles_of(unseen, names)}"
     if found.unobserved:
-        return f"it is not known whether the upgrade brought {_listed(entry.cause for entry in found.unobserved)}"
+        return f"it is not known whether the upgrade introduced {_listed(entry.cause for entry in found.unobserved)}"
     return f"nothing is known about the upgrade: {found.flaws[0]}"
 
 
@@ -107,7 +107,7 @@ def _remarks(found: Verification, judged: Judged) -> list[str]:
     failed = (result.scenario for result in judged.results if result.verdict is Verdict.FAIL)
     unexplained = [scenario.name for scenario in failed if scenario.id not in explained]
     remarks = {
-        "mended": _listed(found.mended),
+        "resolved": _listed(found.mended),
         "still there": _listed(cause for cause in (*found.still_there, *found.unrelated) if cause.object),
         "red before too, without a cause that could be compared": _titles(unexplained) if unexplained else "",
     }

@@ -1,6 +1,6 @@
-"""Sends the verdict on a change by the channels of the nights.
+"""Sends a verification's verdict through the nightly notification channels.
 
-The heartbeat and the metrics stay the nights' own: a verification must not hide that they have stopped.
+The heartbeat and metrics are not updated, because that would hide that the nightly runs have stopped.
 """
 
 from __future__ import annotations
@@ -24,9 +24,10 @@ _KINDS = {"red": apprise.NotifyType.FAILURE, "green": apprise.NotifyType.SUCCESS
 def announce(
     inventory: Inventory, found: Verification, body: str, key: Callable[[str], Secret]
 ) -> Iterator[str]:
-    """Notify, unless it is green and has mended nothing, and keep an issue open for each new finding.
+    """Send a notification, and keep an issue open for each new finding.
 
-    key: returns the secret of a name in ``[credentials]``. Yields a sentence for each channel that fails.
+    A green verdict is sent only if it resolved something. ``key`` reads a secret from ``[credentials]`` by name.
+    Yields an error message for each channel that fails.
     """
     settings, title = inventory.nightly, f"{found.place}: {found.summary}"
     if (name := settings.notifications) and (found.colour != "green" or found.mended):
@@ -41,15 +42,15 @@ def _track(tracker: Issues, token: Secret, cluster: str, found: Verification) ->
     def title(cause: Cause) -> str:
         return messages.inert(f"{cluster}: {cause.object}: {cause.reason}")
 
-    # Without an earlier run nothing is known to be new, and there may be very many.
+    # Without a baseline, no finding is known to be new, and there may be very many.
     for entry in found.problems if found.compared_with else ():
         if entry.cause.object:
             body = "\n".join((found.place, *console.of_problem(entry)))
-            # As the saved run has it, by which a later verification finds it mended.
+            # Use the cause as it is saved in the run, so that a later verification can close the issue.
             cause = (entry.root and entry.root.cause) or entry.cause
             issues.keep_open(
                 tracker, token, title(cause), messages.fenced(messages.fitted(body, _BODY_BYTES))
             )
     if found.mended:
-        comment = messages.fenced(f"Mended: {found.place}")
+        comment = messages.fenced(f"Resolved: {found.place}")
         issues.close(tracker, token, [title(cause) for cause in found.mended], comment)

@@ -1,4 +1,4 @@
-"""What a verdict rests on, in one line."""
+"""Summarizes in one line what a verification checked and what it skipped."""
 
 from __future__ import annotations
 
@@ -37,10 +37,10 @@ def line(snapshot: Snapshot, scenarios: Sequence[Scenario], left_out: Sequence[N
     if published - hosts:
         missing.append(text.counted(len(published - hosts), "host"))
     if promises.SIGN_IN not in results and published:
-        missing.append("all that --network asks")
+        missing.append("the --network checks")
     elif (logins := results.get(promises.SIGN_IN)) and logins.not_judged:
         unsure = {name for gap in logins.not_judged for name in gap.names}
-        missing.append(f"the login, or a part of it, of {text.counted(len(unsure), 'host')}")
+        missing.append(f"some or all login checks of {text.counted(len(unsure), 'host')}")
     if snapshot.unread:
         missing.append(f"{text.counted(len(snapshot.unread), 'kind')} of objects")
     seen = _listed(text.counted(count, noun) for noun, count in counts.items())
@@ -52,7 +52,7 @@ def _listed(words: Iterable[str]) -> str:
 
 
 def _hosts(result: Scenario | None) -> set[str]:
-    """Return those that a scenario has judged. A check names each; a run has them in one list."""
+    """Return the hosts that a scenario checked. `check` records each separately; `run` records one list."""
     observations = [seen for step in result.steps for seen in step.observations] if result else []
     listed = (seen.fact for seen in observations if isinstance(seen.fact, list))
     return {

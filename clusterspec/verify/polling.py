@@ -1,4 +1,4 @@
-"""Lists the few kinds that show whether anything is under way."""
+"""Polls the few resource kinds that show whether a sync or rollout is in progress."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _KINDS = {
 
 
 class Poller:
-    """Call it for a snapshot that is not scrubbed: only names, stages and revisions may be taken from it.
+    """A callable that takes a partial, unredacted snapshot. Use only its names, stages and revisions.
 
     Attributes:
         forbidden: the kinds that the user may not list.
@@ -32,19 +32,19 @@ class Poller:
     """
 
     def __init__(self, api: Api, namespace: str = "") -> None:
-        """Find the kinds. Raises CannotObserve."""
-        self._api, self._within = api, f"/namespaces/{namespace}" if namespace else ""
+        """Discover which of the kinds the API server serves. Raises CannotObserve."""
+        self._api, self._namespace_path = api, f"/namespaces/{namespace}" if namespace else ""
         self._kinds = list({kind.name: kind for kind in reversed([*_served(api)])}.values())
         self.forbidden: set[str] = set()
 
     def __call__(self) -> Snapshot:
-        """Raises CannotObserve."""
+        """List all polled kinds in parallel. Raises CannotObserve."""
         listed = at_once(self._listed, self._kinds, most=objects.AT_ONCE)
         return Snapshot((item for items in listed.values() for item in items), datetime.now(UTC), {})
 
     def _listed(self, kind: objects.Kind) -> list[JsonObject]:
         try:
-            items = self._api.list(f"the {kind.plural}", f"{kind.group}{self._within}/{kind.plural}")
+            items = self._api.list(f"the {kind.plural}", f"{kind.group}{self._namespace_path}/{kind.plural}")
         except CannotObserve as error:
             if not is_forbidden(error):
                 raise
@@ -56,7 +56,7 @@ class Poller:
 
 
 def _served(api: Api) -> Iterator[objects.Kind]:
-    """Yield the preferred version of a kind first."""
+    """Yield the served versions of the polled kinds, with the preferred version first."""
     for group, paths in objects.versions(api).items():
         for path in paths if group in _KINDS else ():
             for resource in parts(api.get(f"the kinds of {path}", path) or {}, "resources"):

@@ -1,4 +1,4 @@
-"""The commit that is verified, and what a checkout knows of it."""
+"""The commit under verification, and read-only Git queries about it."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ _WHOLE_LENGTHS = (40, 64)
 
 
 class History(Checkout):
-    """A checkout, or any other folder: then it knows nothing."""
+    """Queries a Git checkout. In a folder that is not a checkout, every query returns an empty result."""
 
     def resolved(self, name: str) -> str:
         """Return the commit of a name such as HEAD or a tag; "" if there is none."""
         return self.said("rev-parse", "--verify", "--quiet", "--end-of-options", f"{name}^{{commit}}")
 
     def contains(self, commit: str, ancestor: str) -> bool:
-        """Whether it knows that a commit is this other one, or follows it."""
+        """Whether a commit is known to be ``ancestor`` or one of its descendants."""
         return self.said("merge-base", commit, ancestor) == ancestor
 
     def pushed(self, branch: str) -> list[str]:
@@ -30,19 +30,19 @@ class History(Checkout):
         return self.said("for-each-ref", "--format=%(objectname)", f"refs/remotes/*/{branch}").split()
 
     def files(self, after: str, until: str) -> list[str] | None:
-        """Return the files that differ between two commits; None if it lacks one."""
+        """Return the files that differ between two commits; None if the checkout lacks either."""
         if not (self.resolved(after) and self.resolved(until)):
             return None
         changed = self.said("diff", "--name-only", "--no-renames", "--no-relative", "-z", after, until, "--")
         return [name for name in changed.split("\0") if name]
 
     def committed(self, commit: str) -> str:
-        """Return when a commit was made, in ISO 8601; "" if it lacks it."""
+        """Return when a commit was made, in ISO 8601; "" if the checkout lacks it."""
         options = ("--no-patch", "--no-show-signature", "--format=%cI", "--end-of-options")
         return self.said("show", *options, f"{commit}^{{commit}}")
 
     def said(self, *arguments: str) -> str:
-        """Return the output of a command of Git that only reads; "" if it fails."""
+        """Run a read-only Git command and return its output, or "" if it fails."""
         try:
             return self._git(*arguments).decode(errors="replace").strip()
         except GitFailed:
@@ -51,7 +51,7 @@ class History(Checkout):
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """commit: whole, or without a checkout its beginning."""
+    """The commit to verify. The SHA may be abbreviated if there is no checkout."""
 
     commit: str
     history: History
@@ -62,14 +62,14 @@ class Target:
         commit = history.resolved(name) or name.lower()
         if not _DIGITS.fullmatch(commit):
             raise Problem(
-                f"--revision {name!r} is no commit, and no checkout in {history.folder} knows this name",
-                "give at least 7 digits of the commit, or name the checkout by --repository",
+                f"--revision {name!r} is neither a commit SHA nor a Git ref in {history.folder}",
+                "give at least 7 digits of the SHA, or pass the checkout with --repository",
             )
         return cls(commit, history)
 
     @classmethod
     def pushed(cls, sources: Iterable[Source], history: History) -> Target | None:
-        """Return what has been pushed from the checkout to a branch that the cluster follows, and not fetched yet."""
+        """Return a commit that the checkout pushed to a tracked branch and the cluster has not fetched yet."""
         for source in sources:
             for commit in history.pushed(source.branch) if source.branch and source.commits else ():
                 if commit != source.commits[0] and history.contains(commit, source.commits[0]):
@@ -78,16 +78,16 @@ class Target:
 
     @classmethod
     def fetched(cls, sources: Iterable[Source], history: History, tried: Collection[str]) -> Target | None:
-        """Return what a source has fetched since these commits were tried, if the checkout has it."""
+        """Return a fetched commit that descends from one in ``tried``, if the checkout has it."""
         fetched = (commit for source in sources for commit in source.commits[:1] if commit not in tried)
         newer = (commit for commit in fetched if any(history.contains(commit, old) for old in tried))
         return next((cls(commit, history) for commit in newer), None)
 
     @property
     def is_whole(self) -> bool:
-        """Whether all its digits are known."""
+        """Whether the full SHA is known."""
         return len(self.commit) in _WHOLE_LENGTHS
 
     def is_in(self, commit: str) -> bool:
-        """Whether a commit is this one, or is known to follow it."""
+        """Whether a commit is the target or a known descendant of it."""
         return bool(commit) and (commit.startswith(self.commit) or self.history.contains(commit, self.commit))

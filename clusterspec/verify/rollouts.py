@@ -1,4 +1,4 @@
-"""What is still on its way to the state that its spec asks for."""
+"""Finds rollouts, Jobs and Helm releases that are still in progress."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from clusterspec.text import counted
 
 
 def unfinished(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
-    """Yield the workloads that still replace pods, the Jobs of no schedule that run, and the releases under way.
+    """Yield workloads that are replacing pods, running standalone Jobs, and HelmReleases in progress.
 
-    That a pod is not ready yet is left to the findings, which know when that is meant.
+    Unready pods are left to the health rules, which know when that state is intended.
     """
     for kind in (*KINDS, "Job", "HelmRelease"):
         for ref, item in snapshot.of(kind).items():
@@ -45,13 +45,13 @@ def _why(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
 
 
 def is_of_former_pods(snapshot: Snapshot, defect: Finding) -> bool:
-    """Whether a finding is only about pods that a rollout is going to replace, such as those that a fix is for."""
+    """Whether a finding concerns only old pods that a rollout, such as a fix, is about to replace."""
     pods = [ref for ref in defect.related if ref.kind == "Pod"]
     return bool(pods) and all(_is_former(snapshot, defect.object, pod) for pod in pods)
 
 
 def _is_former(snapshot: Snapshot, workload: Ref, pod: Ref) -> bool:
-    """A StatefulSet is left out: it replaces no pod that is not ready."""
+    """Whether a rollout will replace a pod. StatefulSets are excluded: they never replace an unready pod."""
     rollout = RolloutStatus(workload.kind, snapshot.get(workload))
     replica_set = snapshot.get(owner(snapshot, pod) or pod)
     return workload.kind in {"Deployment", "DaemonSet"} and rollout.is_outdated(

@@ -1,4 +1,4 @@
-"""The verdict on a change: red only for what is new, and green only if the cluster has settled."""
+"""Decides the verdict on a change: red only for new problems, green only if the cluster has settled."""
 
 from __future__ import annotations
 
@@ -36,11 +36,11 @@ class Verification(Digest):
         compared_with: the id of the earlier run; "" without one.
         mended: the problems of the earlier run that are gone.
         still_there: the problems that the earlier run has too.
-        unrelated: those that it lacks, and that the change has not brought.
-        observed: what the verdict rests on, and what was left out.
-        has_settled: nothing was under way at the end.
-        pending: what was still under way at the end, and what has not applied the revision.
-        failed_command: how the command has failed; "" if it has not, or there was none.
+        unrelated: the problems that are not in the earlier run, but that the change did not cause.
+        observed: a summary of what was checked and what was skipped.
+        has_settled: whether all syncs and rollouts had finished at the end.
+        pending: the objects that were still in progress at the end, or did not apply the revision.
+        failed_command: the error of the verified command; "" if it succeeded or there was none.
 
     """
 
@@ -56,7 +56,7 @@ class Verification(Digest):
 
     @property
     def headline(self) -> str:
-        """Such as "1 new problem"."""
+        """The verdict in a few words, such as "1 new problem"."""
         if self.problems:
             return text.counted(len(self.problems), "new problem" if self.compared_with else "problem")
         if self.failed_command:
@@ -69,12 +69,12 @@ class Verification(Digest):
 
     @property
     def summary(self) -> str:
-        """One line, with the first cause."""
+        """The headline followed by the first cause."""
         first = next((entry.cause.statement for entry in (*self.problems, *self.unobserved)), "")
         return ": ".join(filter(None, (self.headline, first or next(iter(self.pending), ""))))
 
     def document(self) -> dict[str, Any]:
-        """Return the short form of a check, with the keys of a change."""
+        """Return the JSON of ``check --short``, extended with the keys that describe the change."""
         found = brief.document(self)
         for shown, entry in zip(found["problems"], self.problems, strict=True):
             cause = entry.cause
@@ -92,8 +92,8 @@ class Verification(Digest):
         }
 
     def remarks(self) -> Iterator[str]:
-        """Yield the lines about what is not new."""
-        kinds = {"mended": self.mended, "still there": self.still_there, "not by this change": self.unrelated}
+        """Yield the lines about resolved, pre-existing, unrelated and pending items."""
+        kinds = {"resolved": self.mended, "still there": self.still_there, "not caused by this change": self.unrelated}
         yield from (f"{words}: {'; '.join(_names(causes))}" for words, causes in kinds.items() if causes)
         words = "not applied" if self.has_settled else "not settled"
         yield from (f"{words}: {pending}" for pending in self.pending[:_NAMES_SHOWN])
@@ -112,9 +112,10 @@ def _names(causes: Sequence[Cause]) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class Evidence:
-    """What a verdict rests on. digests: of the check, and of the run of scenarios if there was one.
+    """The inputs to a verdict.
 
-    starts: where the path of a scenario begins. left_out: the scenarios on the path of the change that were not run.
+    ``digests`` summarize the check and the scenario run, if any. ``starts`` returns the objects at which a scenario's
+    dependency path begins. ``left_out`` lists affected scenarios that were not run.
     """
 
     look: Look
@@ -128,7 +129,7 @@ class Evidence:
 
 
 def decide(evidence: Evidence) -> Verification:
-    """Return the verdict on a cluster that was waited for."""
+    """Decide the verdict after the wait for the cluster has ended."""
     look, target, failed_command = evidence.look, evidence.target, evidence.failed_command
     found = compare(look.comparison, evidence.digests, evidence.scenarios, look.pending)
     attribution = Attribution(look.comparison, evidence.history, evidence.scenarios, evidence.starts)
@@ -157,7 +158,7 @@ def compare(
     scenarios: Sequence[Scenario],
     moving: Collection[str] = (),
 ) -> Verification:
-    """Return the verdict by what these runs have found. moving: the objects that have not come to rest."""
+    """Compare these runs' findings with the baseline. ``moving`` lists the objects still in progress."""
     entries = _once(entry for found in digests for entry in found.problems if not entry.cause.accepted)
     aged = [(entry, _age(comparison, entry)) for entry in entries]
     fresh = [entry for entry, age in aged if age == "new"]
@@ -197,7 +198,7 @@ def compare(
 
 
 def _one_for_each_change(problems: Iterable[Entry]) -> tuple[Entry, ...]:
-    """Websites that fail alike by one change, and for no object's fault, are one problem."""
+    """Merge websites that fail for the same reason after the same change, if no object is at fault."""
     groups: dict[object, list[Entry]] = {}
     for number, entry in enumerate(problems):
         cause = entry.cause
@@ -226,11 +227,11 @@ def _one_for_each_reason(gaps: Iterable[NotJudged]) -> tuple[NotJudged, ...]:
 def _no_longer_decided(
     comparison: Comparison, scenarios: Sequence[Scenario], unobserved: Sequence[Entry]
 ) -> Iterator[Entry]:
-    """A scenario that was left out, or is no longer supported, has not seen anything break."""
+    """Report scenarios that passed before but were skipped or unsupported now, and so prove nothing."""
     decided = {result.id for result in scenarios if judge_scenario(result).verdict in DECIDED}
     decided.update(scenario for entry in unobserved for scenario in entry.scenarios)
     if lost := tuple(scenario for scenario in comparison.must_pass if scenario not in decided):
-        yield Entry(Cause("", "", "It passed before the change, and was not decided after it."), lost)
+        yield Entry(Cause("", "", "The scenario passed before the change, but has no result after it."), lost)
 
 
 def _once(entries: Iterable[Entry]) -> list[Entry]:
@@ -254,7 +255,7 @@ def _age(comparison: Comparison, entry: Entry) -> Age:
 
 
 def _age_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
-    """Without a confirmed cause, only they can be compared."""
+    """Classify a failure without a confirmed cause by comparing scenario verdicts."""
     if comparison.earlier is None or (entry.cause.object and not entry.scenarios):
         return comparison.age("", entry.cause)
     age = comparison.age(entry.scenarios[0], entry.cause) if entry.cause.object else "new"
@@ -268,14 +269,15 @@ def _age_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
         return "new"
     if not entry.cause.object:
         return "still there"
-    # The steps blamed other objects then: a further one fails. Otherwise the same failure was traced differently.
+    # If the steps blamed other objects before, an additional object now fails. Otherwise the same failure was traced
+    # differently.
     then = [cause for result in failures for cause in result.diagnosis]
     is_further = then and all(cause.blamed and cause.object != entry.cause.object for cause in then)
     return "new" if entry.cause.blamed and is_further else "older"
 
 
 def _was_decided(comparison: Comparison, entry: Entry) -> bool:
-    """What no earlier run could observe either is a gap, and no reason to doubt this change."""
+    """Whether an unknown result casts doubt on the change. It does not if it was always unknown."""
     earlier = comparison.earlier
     if earlier is None or comparison.is_of_objects(entry.scenarios):
         return True
@@ -294,7 +296,7 @@ def _never_decided(entry: Entry) -> NotJudged:
 def _mended(
     comparison: Comparison, scenarios: Sequence[Scenario], moving: Collection[str]
 ) -> Iterator[Cause]:
-    """Yield the findings of each scenario's last verdict whose objects have come to rest, and have none now."""
+    """Yield the earlier findings whose objects have settled and no longer have a finding."""
     if comparison.earlier is None:
         return
     failing = {identity(cause)[0] for result in scenarios for cause in (*result.diagnosis, *result.accepted)}
@@ -315,7 +317,7 @@ def _mended(
 
 def _basis(comparison: Comparison) -> str:
     if comparison.earlier is None:
-        return "there is no run from before the change, so everything was judged"
+        return "there is no run from before the change, so all problems are reported"
     compared = f"compared with the run of {text.shown_time(comparison.earlier.run.started)}"
     if comparison.before is None:
         return f"{compared} (which objects differ is not known)"

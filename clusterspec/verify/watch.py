@@ -32,25 +32,25 @@ from clusterspec.verify.delivery import Delivery
 from clusterspec.verify.revision import History, Target
 
 HOLD_SECONDS = 5.0
-"""Nothing may move for so long before a verdict: a controller that restarts pods for new settings needs a moment."""
+"""The quiet period before a verdict. Controllers need a moment to restart pods after a config change."""
 _LOOK_SECONDS = 10.0
-"""While something is under way, all objects are read at most so often."""
+"""The minimum interval between full snapshots while a sync or rollout is in progress."""
 _RETRY_SECONDS = 20.0
-"""The kubelet starts a container twice more in this time."""
+"""How long a new failure may recover. The kubelet restarts a container twice more in this time."""
 _LASTING_SECONDS = 60.0
 _RESTART_SECONDS = 30.0
 _LONGEST_GRACE_SECONDS = 300.0
-"""A rule with a longer one is about schedules, and not about a start."""
+"""Rules with a longer grace period concern schedules rather than startup, and are not waited for."""
 _MOVING = frozenset({"under way", "waiting", "syncing"})
 _APPLIERS = frozenset({"Kustomization", *argocd.KINDS})
 
 Pending = Mapping[str, str]
-"""By the name of an object, why the wait goes on."""
+"""The reason to keep waiting, by object name."""
 
 
 @dataclass(frozen=True, slots=True)
 class Cluster:
-    """The two ways to read it. poll: only the sources, the appliers and the workloads. take: all objects."""
+    """Two ways to read a cluster: ``poll`` lists GitOps objects and workloads, ``take`` lists everything."""
 
     poll: Callable[[], Snapshot]
     take: Callable[[], tuple[Snapshot, Fingerprint]]
@@ -58,10 +58,13 @@ class Cluster:
 
 @dataclass(frozen=True, slots=True)
 class Look:
-    """All objects at one moment, judged.
+    """A full snapshot of the cluster with its evaluation.
 
-    pending: what is still under way. stuck: the objects that are not, because they have failed.
-    is_final: nothing is pending, or a new problem has appeared that no wait mends.
+    Attributes:
+        pending: the objects that are still in progress.
+        stuck: the objects that will not finish because they have failed.
+        is_final: nothing is pending, or there is a new problem that waiting cannot resolve.
+
     """
 
     snapshot: Snapshot
@@ -83,14 +86,16 @@ class _State:
         shown = [f"{name}: {why}" for name, why in self.pending.items()]
         more = f" (and {len(shown) - 1} more)" if len(shown) > 1 else ""
         if self.is_final:
-            return "nothing more is waited for"
-        return f"{shown[0]}{more}" if shown else "nothing is under way, if it stays so"
+            return "finished waiting"
+        return f"{shown[0]}{more}" if shown else "nothing is in progress; confirming that the cluster is stable"
 
 
 class Watch:
-    """One wait. compare: with the earlier run. any_start: every start counts, not only those on a changed path.
+    """Waits for the cluster to settle after one change.
 
-    history: by which, without a target, the commits since the earlier run are known.
+    ``compare`` compares a snapshot with the baseline run. With ``any_start``, every starting workload is waited for,
+    and not only those that the change affects. Without a target, ``history`` finds the commits made since the
+    baseline.
     """
 
     def __init__(
@@ -108,7 +113,7 @@ class Watch:
         self._any_start, self._clock = any_start, clock
         self._look: Look | None = None
         self._history, self._change, self._deadline = history, Change(), 0.0
-        self._looked_at = 0.0
+        self._observed_at = 0.0
         self._progress: object = None
         self._quiet_since = 0.0
         self._fetched_at: float | None = None
@@ -118,14 +123,14 @@ class Watch:
     def settle(
         self, seconds: float, progress: Progress = SILENT, meanwhile: Callable[[], object] | None = None
     ) -> Look:
-        """Return the last look, which is not final if the time has run out. Raises CannotObserve.
+        """Wait, and return the last observation, which is not final after a timeout. Raises CannotObserve.
 
-        meanwhile: is called after the first poll, so that its time is a part of the wait.
+        ``meanwhile`` is called after the first poll, so that its duration counts towards the wait.
         """
         timeouts = Timeouts(within=seconds, every=1.0)
         self._deadline = self._clock.now() + seconds
         if meanwhile:
-            with suppress(CannotObserve):  # the wait asks again
+            with suppress(CannotObserve):  # the wait retries
                 self._observe()
             meanwhile()
         with suppress(NeverHappened):
@@ -155,15 +160,15 @@ class Watch:
         if (progress := self._progress_of(polled)) != self._progress:
             self._progress, self._quiet_since = progress, now
         is_quiet = now - self._quiet_since >= HOLD_SECONDS
-        age = now - (self._looked_at if look else self._fetched_at)
+        age = now - (self._observed_at if look else self._fetched_at)
         was_final = bool(look and look.is_final)
         # Reading all objects is the slow part, so it is put off until its result can be the verdict.
         is_due = age >= HOLD_SECONDS and (was_final or (is_quiet and not moving))
         if not is_due and age < _LOOK_SECONDS + (0 if moving else HOLD_SECONDS):
             return _State(moving or (look.pending if look else {}))
         self._look = look = self._looked({})
-        self._looked_at = self._clock.now()
-        # A large cluster is never quiet; there two looks in a row must agree.
+        self._observed_at = self._clock.now()
+        # A large cluster is never quiet; there, two consecutive snapshots must agree.
         return _State(look.pending, look.is_final and (is_quiet or was_final))
 
     def _progress_of(self, polled: Snapshot) -> object:
@@ -174,14 +179,14 @@ class Watch:
         }
 
     def _begin(self, polled: Snapshot) -> None:
-        """Until the earlier run is known, the change begins at what the sources have now."""
+        """Start the change at the sources' current commits, until the baseline run is known."""
         if self._target:
             fetched = (commit for source in delivery.sources(polled) for commit in source.commits[:1])
             self._change = Change.up_to(self._target.commit, self._target.history, fetched)
         self._change.asked = polled.taken
 
     def _learn(self, snapshot: Snapshot, comparison: Comparison) -> None:
-        """The change is all since the earlier run. Without a target, it ends at what has been fetched since."""
+        """Extend the change back to the baseline run. Without a target, end it at the newly fetched commit."""
         first, revisions_before = self._change, comparison.before.revisions if comparison.before else ()
         tried = {commit_of(found.attempted) for found in revisions_before} - {""}
         if tried and self._history and not self._target:
@@ -191,13 +196,13 @@ class Watch:
         self._change.comparison, self._change.asked = comparison, first.asked
 
     def _unfetched(self, polled: Snapshot) -> Pending:
-        """Return the sources that may yet fetch the commit, while none has. Slower ones hold up their consumers."""
+        """Return the sources to wait for until one has the commit. Slower sources then delay their consumers."""
         sources, target = delivery.sources(polled), self._target
         if target is None or any(one.has_failed or any(map(target.is_in, one.commits)) for one in sources):
             return {}
         own = [one for one in sources if one.commits and target.history.resolved(one.commits[0])]
         return {
-            source.name: f"it has {source.revision}, and not {delivery.short(target.commit)} yet"
+            source.name: f"it is at {source.revision}, and has not fetched {delivery.short(target.commit)} yet"
             for source in own or sources
             if not source.is_suspended
         }
@@ -209,7 +214,7 @@ class Watch:
         end = snapshot.taken + timedelta(seconds=self._deadline - self._clock.now())
         return [
             replace(
-                one, stage="held", why=f"{one.why}; it looks again at {text.shown_time(one.due.isoformat())}"
+                one, stage="held", why=f"{one.why}; it reconciles again at {text.shown_time(one.due.isoformat())}"
             )
             if one.stage == "behind" and one.due and one.due > end
             else one
@@ -246,19 +251,19 @@ class Watch:
         deliveries = self._deliveries(snapshot, stuck)
         look = Look(snapshot, comparison, scenarios, pending, stuck, tuple(deliveries), change=self._change)
         problems = [cause for cause in comparison.new(scenarios) if cause.object not in pending]
-        # The next Kustomization may bring what is missing.
+        # Wait for all syncs first, because a later Kustomization may create a missing object.
         is_delivered = not unfetched and all(str(found.object) not in pending for found in deliveries)
         if is_delivered and any(_is_permanent(snapshot, cause) for cause in problems):
             return replace(look, is_final=True)
         retried = {
-            cause.object: "it has failed, and is tried again"
+            cause.object: "it has failed, and is being retried"
             for cause in problems
             if self._may_mend(look, cause)
         }
         return replace(look, pending={**pending, **retried}, is_final=not (pending or retried))
 
     def _unlisted(self, snapshot: Snapshot, comparison: Comparison) -> Pending:
-        """Return the kinds that are asked for again, since an API server that restarts cuts some lists short."""
+        """Return the kinds to list again, because a restarting API server makes some list requests fail."""
         now, listed_before = self._clock.now(), comparison.before.complete if comparison.before else {}
         return {
             f"the kind {kind}": f"it could not be listed: {why}"
@@ -267,7 +272,7 @@ class Watch:
         }
 
     def _may_mend(self, look: Look, cause: Cause) -> bool:
-        """Whether a failure may yet pass. One that waited for something else is tried again after as long a pause."""
+        """Whether a failure may still recover. After waiting for a dependency, back-off can last as long again."""
         now, own = self._clock.now(), {cause.object, *cause.effects}
         others_ended = max((at for name, at in self._moved_at.items() if name not in own), default=None)
         if others_ended is not None and now < 2 * others_ended - (self._fetched_at or others_ended):
@@ -278,7 +283,7 @@ class Watch:
 
 
 def _stuck(snapshot: Snapshot) -> frozenset[Ref]:
-    """Return the objects that have failed as they are now declared, and the releases that wait for them."""
+    """Return the objects that failed with their current spec, and the releases that wait for them."""
     failed = {finding.object for finding in walk.findings(snapshot) if _ends_a_rollout(snapshot, finding)}
     appliers = revisions.appliers(snapshot)
     releases = {appliers[ref] for ref in failed if ref in appliers}
@@ -294,7 +299,7 @@ def _ends_a_rollout(snapshot: Snapshot, finding: Finding) -> bool:
 
 
 def _starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
-    """Yield what is not ready and still in time, and the workloads of containers that have just ended."""
+    """Yield unready objects within their grace period, and workloads whose containers just restarted."""
     for finding in walk.within_grace(snapshot):
         is_brief = finding.rule is None or finding.rule.grace <= _LONGEST_GRACE_SECONDS
         if is_brief and finding.level == "problem" and finding.object.kind not in _APPLIERS:

@@ -1,4 +1,4 @@
-"""Asks the websites after a change, and again while a new failure may yet pass."""
+"""Checks the websites after a change, and retries while a new failure may be transient."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ from clusterspec.verify.watch import Look
 _OF_A_ROLLOUT = Timeouts(within=10, every=3)
 """A proxy learns of new pods a moment after they are ready."""
 _OF_A_NEW_HOST = Timeouts(within=180, every=10)
-"""Its name is published by a controller with an interval of a minute, and resolvers remember that it was absent."""
+"""A DNS controller publishes a new hostname within a minute, and resolvers cache its earlier absence."""
 
 
 def settled(
     look: Look, ask: Callable[[], Iterable[Scenario]], progress: Progress = SILENT
 ) -> tuple[Scenario, ...]:
-    """Return the last of the answers."""
+    """Repeat the website checks until new failures clear or time runs out. Return the last results."""
     comparison, asked = look.comparison, [tuple(ask())]
-    # What the objects show as broken needs no second request.
+    # Do not retry if the cluster's objects already show a new problem.
     if comparison.earlier is None or any(comparison.new(look.scenarios)):
         return asked[-1]
     new_hosts = _new_hosts(comparison)
