@@ -28,45 +28,50 @@ class Outcome:
     gaps: tuple[NotJudged, ...] = ()
 
 
-def outcome(look: Look) -> Outcome:
+def outcome(observation: Look) -> Outcome:
     """Classify the consumers by their state in the last observation."""
-    stopped = [found for found in look.deliveries if found.stage in {"failed", "held"}]
-    applied = [found for found in look.deliveries if found.stage in {"applied", "checking"}]
-    concerned = [found for found in stopped if found.may_be_concerned or _is_redeclared(look, found)]
-    aside = [
-        one for one in (*stopped, *applied) if one.why and one.stage != "checking" and one not in concerned
+    stopped = [delivery for delivery in observation.deliveries if delivery.stage in {"failed", "held"}]
+    applied = [delivery for delivery in observation.deliveries if delivery.stage in {"applied", "checking"}]
+    affected = [
+        delivery for delivery in stopped if delivery.may_be_concerned or _is_redeclared(observation, delivery)
     ]
-    unknown = _without_files(look.change)
+    unaffected = [
+        delivery
+        for delivery in (*stopped, *applied)
+        if delivery.why and delivery.stage != "checking" and delivery not in affected
+    ]
+    missing_history = _explain_unknown_files(observation.change)
     return Outcome(
-        tuple(found.object for found in applied if found.may_be_concerned),
+        tuple(delivery.object for delivery in applied if delivery.may_be_concerned),
         tuple(
-            f"{found.object} has not applied the change: {found.why}"
+            f"{delivery.object} has not applied the change: {delivery.why}"
             + (
-                f"; whether the commit affects it is not known {unknown}"
-                if unknown and found.files is None
+                f"; whether the commit affects it is not known {missing_history}"
+                if missing_history and delivery.files is None
                 else ""
             )
-            for found in concerned
+            for delivery in affected
         ),
         (
-            *(NotJudged(1, str(found.object), found.why) for found in aside),
+            *(NotJudged(1, str(delivery.object), delivery.why) for delivery in unaffected),
             *(
-                [NotJudged(1, "which files have changed, and whether anything reads them", unknown)]
-                if unknown
+                [NotJudged(1, "which files have changed, and whether anything reads them", missing_history)]
+                if missing_history
                 else ()
             ),
         ),
     )
 
 
-def _is_redeclared(look: Look, found: Delivery) -> bool:
+def _is_redeclared(observation: Look, delivery: Delivery) -> bool:
     """Whether the commit changed an Application's own spec. For Flux, `Delivery.files` covers this."""
-    return found.object.kind in argocd.KINDS and any(
-        changed.object == found.object and changed.range for changed in look.comparison.differences
+    return delivery.object.kind in argocd.KINDS and any(
+        difference.object == delivery.object and difference.range
+        for difference in observation.comparison.differences
     )
 
 
-def _without_files(change: Change) -> str:
+def _explain_unknown_files(change: Change) -> str:
     if not change.commit or change.files is not None:
         return ""
     if change.history and change.history.resolved(change.commit):

@@ -18,7 +18,7 @@ from clusterspec.verify.revision import History
 GENERATE_PATHS = f"argocd.{argocd.GROUP}/manifest-generate-paths"
 _KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _MANIFESTS = (".yaml", ".yml", ".json")
-_PROGRAMS = (".jsonnet", ".libsonnet")
+_JSONNET_SUFFIXES = (".jsonnet", ".libsonnet")
 _HOOK = re.compile(
     r"argocd\.argoproj\.io/hook['\"]?: *['\"]?[\w, ]*Sync|helm\.sh/hook['\"]?: *['\"]?[\w, -]*(?:install|upgrade)"
 )
@@ -37,55 +37,64 @@ def of_application(
         if path.partition("/")[0] in references
     ]
     # A source with a ref and no path only provides value files to other sources.
-    own = (_of_source(source, change) for source in followed if source.path or not source.fields.get("ref"))
-    return together((*own, change.within(*values) if values else frozenset()))
+    source_files = (
+        _find_source_files(source, change)
+        for source in followed
+        if source.path or not source.fields.get("ref")
+    )
+    return together((*source_files, change.within(*values) if values else frozenset()))
 
 
-def _of_source(source: argocd.Source, change: Change) -> Files:
+def _find_source_files(source: argocd.Source, change: Change) -> Files:
     if change.history is None or change.files is None:
         return None
-    folder, tree = _joined("", source.path), change.history.tree(change.commit).keys() | change.files
-    overrides = change.within(_joined(folder, ".argocd-source*.yaml"))
+    folder, tree = _resolve_path("", source.path), change.history.tree(change.commit).keys() | change.files
+    overrides = change.within(_resolve_path(folder, ".argocd-source*.yaml"))
     if "plugin" in source.fields:
         return change.within(folder) or None
-    if _joined(folder, "Chart.yaml") in tree:
-        values = (_joined(folder, path) for path in _value_files(source) if not path.startswith("$"))
+    if _resolve_path(folder, "Chart.yaml") in tree:
+        values = (_resolve_path(folder, path) for path in _value_files(source) if not path.startswith("$"))
         return together((change.built_from(folder), change.within(*values), overrides))
-    if any(_joined(folder, name) in tree for name in _KUSTOMIZATIONS):
+    if any(_resolve_path(folder, name) in tree for name in _KUSTOMIZATIONS):
         components = table(source.fields, "kustomize").get("components") or ()
-        return together((change.built_from(folder, *(_joined(folder, one) for one in components)), overrides))
+        return together(
+            (
+                change.built_from(folder, *(_resolve_path(folder, component) for component in components)),
+                overrides,
+            )
+        )
     # Jsonnet may import from anywhere.
-    programs = (file for file in change.files if file.endswith(_PROGRAMS))
-    has_programs = any(file.endswith(_PROGRAMS) and globs.covers(folder, file) for file in tree)
-    manifests = (file for file in change.within(folder) or () if _is_taken(source, folder, file))
-    return frozenset((*manifests, *(programs if has_programs else ())))
+    jsonnet_files = (file for file in change.files if file.endswith(_JSONNET_SUFFIXES))
+    has_jsonnet = any(file.endswith(_JSONNET_SUFFIXES) and globs.covers(folder, file) for file in tree)
+    manifests = (file for file in change.within(folder) or () if _is_included(source, folder, file))
+    return frozenset((*manifests, *(jsonnet_files if has_jsonnet else ())))
 
 
-def _is_taken(source: argocd.Source, folder: str, file: str) -> bool:
+def _is_included(source: argocd.Source, folder: str, file: str) -> bool:
     options, name = table(source.fields, "directory"), posixpath.relpath(file, folder)
 
-    def fits(key: str) -> bool:
+    def matches_option(key: str) -> bool:
         """Match the ``include`` or ``exclude`` glob, in which a wildcard also matches slashes."""
         pattern = str(options[key])
         return globs.matches(pattern, name) or any(
-            fnmatchcase(name, one) for one in pattern.strip("{}").split(",")
+            fnmatchcase(name, alternative) for alternative in pattern.strip("{}").split(",")
         )
 
     return (
         name.endswith(_MANIFESTS)
         and ("/" not in name or bool(options.get("recurse")))
-        and not (options.get("exclude") and fits("exclude"))
-        and (not options.get("include") or fits("include"))
+        and not (options.get("exclude") and matches_option("exclude"))
+        and (not options.get("include") or matches_option("include"))
     )
 
 
 def _value_files(source: argocd.Source) -> list[str]:
     helm = table(source.fields, "helm")
-    of_parameters = (entry.get("path") for entry in tables(helm.get("fileParameters")))
-    return [str(path) for path in (*(helm.get("valueFiles") or ()), *of_parameters)]
+    parameter_files = (entry.get("path") for entry in tables(helm.get("fileParameters")))
+    return [str(path) for path in (*(helm.get("valueFiles") or ()), *parameter_files)]
 
 
-def _joined(folder: str, path: str) -> str:
+def _resolve_path(folder: str, path: str) -> str:
     """Resolve a path against a folder. A leading slash means the repository root."""
     return posixpath.normpath(posixpath.join(folder, path).lstrip("/"))
 
@@ -94,11 +103,13 @@ def is_passed_over(
     application: argocd.Application, followed: Sequence[argocd.Source], change: Change
 ) -> bool:
     """Whether manifest-generate-paths makes Argo CD reuse the previous revision's manifests."""
-    listed = str(table(application.item, "metadata", "annotations").get(GENERATE_PATHS) or "")
+    annotation = str(table(application.item, "metadata", "annotations").get(GENERATE_PATHS) or "")
     # Argo CD evaluates each source separately, and always re-renders an external chart.
-    if not listed or len(application.compared) > 1 or not followed:
+    if not annotation or len(application.compared) > 1 or not followed:
         return False
-    watched = change.within(*(_joined(followed[0].path, path) for path in listed.split(";") if path))
+    watched = change.within(
+        *(_resolve_path(followed[0].path, path) for path in annotation.split(";") if path)
+    )
     return watched is not None and not watched
 
 
@@ -109,22 +120,24 @@ def changed_hooks(files: Iterable[str], synced: str, change: Change) -> list[str
     before = synced if history.has([synced]) else change.since
 
     def hooks(commit: str, file: str) -> list[object]:
-        written = _text(history, commit, file)
-        if not _HOOK.search(written):
+        content = _read_file(history, commit, file)
+        if not _HOOK.search(content):
             return []
-        manifests = None if "{{" in written else history.manifests(commit, file)
+        manifests = None if "{{" in content else history.manifests(commit, file)
         return (
-            [written] if manifests is None else [one for one in manifests if _HOOK.search(str(_notes(one)))]
+            [content]
+            if manifests is None
+            else [manifest for manifest in manifests if _HOOK.search(str(_get_annotations(manifest)))]
         )
 
     return [
         file
         for file in sorted(files)
-        if any(one not in hooks(before, file) for one in hooks(change.commit, file))
+        if any(manifest not in hooks(before, file) for manifest in hooks(change.commit, file))
     ]
 
 
-def _notes(manifest: JsonObject) -> JsonObject:
+def _get_annotations(manifest: JsonObject) -> JsonObject:
     return table(manifest, "metadata", "annotations")
 
 
@@ -140,24 +153,27 @@ def removed(
         for file in Inputs(history, folder, [change.since]).read
         - Inputs(history, folder, [change.commit]).read
     }
-    gone = {*_declared(history, change.since, files | dropped)} - {
-        *_declared(history, change.commit, files - dropped)
+    removed_objects = {*_list_declared_objects(history, change.since, files | dropped)} - {
+        *_list_declared_objects(history, change.commit, files - dropped)
     }
     # A kustomization may give a name a prefix or a suffix.
     return [
-        one
-        for one in left_over
-        if any(kind == one.kind and (not name or f"-{name}-" in f"-{one.name}-") for kind, name in gone)
+        resource
+        for resource in left_over
+        if any(
+            kind == resource.kind and (not name or f"-{name}-" in f"-{resource.name}-")
+            for kind, name in removed_objects
+        )
     ]
 
 
-def _declared(history: History, commit: str, files: Iterable[str]) -> Iterator[tuple[str, str]]:
+def _list_declared_objects(history: History, commit: str, files: Iterable[str]) -> Iterator[tuple[str, str]]:
     """Yield each object's kind and name. For a template, yield only the kinds that it may render."""
     for file in files:
-        written = _text(history, commit, file)
+        content = _read_file(history, commit, file)
         manifests = history.manifests(commit, file)
-        if manifests is None or re.search(r"(?m)^  name: .*\{\{", written):
-            yield from ((kind, "") for kind in _KIND.findall(written))
+        if manifests is None or re.search(r"(?m)^  name: .*\{\{", content):
+            yield from ((kind, "") for kind in _KIND.findall(content))
             continue
         for manifest in manifests:
             yield str(manifest.get("kind")), str(table(manifest, "metadata").get("name"))
@@ -165,5 +181,5 @@ def _declared(history: History, commit: str, files: Iterable[str]) -> Iterator[t
                 yield from ((kind, str(entry.get("name"))) for entry in tables(manifest.get(field)))
 
 
-def _text(history: History, commit: str, file: str) -> str:
+def _read_file(history: History, commit: str, file: str) -> str:
     return history.said("cat-file", "blob", f"{commit}:{file}")

@@ -31,7 +31,10 @@ def owns(ref: Ref, application: JsonObject) -> bool:
 
 
 def stage(
-    item: JsonObject, generators: Sequence[argocd.GitGenerator], made: Sequence[JsonObject], change: Change
+    item: JsonObject,
+    generators: Sequence[argocd.GitGenerator],
+    applications: Sequence[JsonObject],
+    change: Change,
 ) -> tuple[Stage, str, Files]:
     """Return an ApplicationSet's stage, the reason, and the changed files that its generators match.
 
@@ -39,9 +42,12 @@ def stage(
     """
     if change.history is None or change.files is None:
         unknown = "without a checkout, it is not known whether the change affects its generator"
-        return ("applied", "", None) if _has_written(made, change.earlier) else ("held", unknown, None)
+        return (
+            ("applied", "", None) if _has_written(applications, change.earlier) else ("held", unknown, None)
+        )
     before, after = (
-        {*_found(generators, change.history.tree(commit))} for commit in (change.since, change.commit)
+        {*_match_generator_paths(generators, change.history.tree(commit))}
+        for commit in (change.since, change.commit)
     )
     rewritten = {
         file
@@ -49,15 +55,27 @@ def stage(
         if (old := change.history.manifests(change.since, file)) is None
         or old != change.history.manifests(change.commit, file)
     }
-    places = (before ^ after) | rewritten
-    files = frozenset(file for file in change.files if any(globs.covers(place, file) for place in places))
+    changed_paths = (before ^ after) | rewritten
+    files = frozenset(
+        file
+        for file in change.files
+        if any(globs.covers(generator_path, file) for generator_path in changed_paths)
+    )
     if not files:
         return "applied", "", files
     since = max(filter(None, (argo_times.committed(change, files), change.earlier)), default=None)
     # Any write to an Application since then means that the controller has read the whole revision.
-    has_looked = _has_written(made, since)
-    stale = [place for place in before - after if _is_for(place, made, after)]
-    lacking = [place for place in after - before if not _is_for(place, made, before)]
+    has_reconciled = _has_written(applications, since)
+    stale = [
+        generator_path
+        for generator_path in before - after
+        if _has_application(generator_path, applications, after)
+    ]
+    not_created = [
+        generator_path
+        for generator_path in after - before
+        if not _has_application(generator_path, applications, before)
+    ]
     policy = str(table(item, "spec", "syncPolicy").get("applicationsSync") or "sync")
     failure = condition(item, "ErrorOccurred")
     if failure.get("status") == "True" and _is_after(failure.get("lastTransitionTime"), since):
@@ -67,56 +85,70 @@ def stage(
     ):
         return "held", f"its policy is {policy}, so {listed(sorted(stale or rewritten))} has no effect", files
     # A deletion leaves no timestamp, so it is visible only if Application paths match the generator's paths.
-    untold = before - after if not all(_is_for(place, made, ()) for place in after) else set[str]()
-    if awaited := sorted({*stale, *(() if has_looked else (*lacking, *rewritten, *untold))}):
+    unverifiable = (
+        before - after
+        if not all(_has_application(generator_path, applications, ()) for generator_path in after)
+        else set[str]()
+    )
+    if awaited := sorted({*stale, *(() if has_reconciled else (*not_created, *rewritten, *unverifiable))}):
         return "behind", f"no Application shows that it has read {listed(awaited)}", files
     return "applied", "", files
 
 
-def _found(generators: Iterable[argocd.GitGenerator], tree: Collection[str]) -> Iterator[str]:
+def _match_generator_paths(generators: Iterable[argocd.GitGenerator], tree: Collection[str]) -> Iterator[str]:
     """Yield the folders and files from which the generators create Applications."""
     folders = {file[:end] for file in tree for end, letter in enumerate(file) if letter == "/"}
     visible = {folder for folder in folders if "/." not in f"/{folder}"}
     for generator in generators:
         # In a file generator, a wildcard also matches slashes, as in `git ls-files`.
-        fits = _fits_file if generator.of_files else globs.matches
+        matches = _matches_file if generator.of_files else globs.matches
         included = [_PARAMETER.sub("*", pattern) for pattern in generator.included]
-        for place in tree if generator.of_files else visible:
-            if any(fits(one, place) for one in included) and not any(
-                fits(one, place) for one in generator.excluded
+        for generator_path in tree if generator.of_files else visible:
+            if any(matches(glob, generator_path) for glob in included) and not any(
+                matches(glob, generator_path) for glob in generator.excluded
             ):
-                yield place
+                yield generator_path
 
 
-def _fits_file(pattern: str, file: str) -> bool:
+def _matches_file(pattern: str, file: str) -> bool:
     return fnmatchcase(file, pattern) or globs.matches(pattern, file)
 
 
-def _is_for(place: str, made: Iterable[JsonObject], others: Collection[str]) -> bool:
+def _has_application(
+    generator_path: str, applications: Iterable[JsonObject], others: Collection[str]
+) -> bool:
     """Whether an Application's path lies under a generator path, and not under a more specific other one."""
-    folder = _folder(place)
-    paths = (posixpath.normpath(source.path) for item in made for source in argocd.Application(item).compared)
-    rivals = [other for other in map(_folder, others) if globs.covers(folder, other)]
+    folder = _get_folder(generator_path)
+    paths = (
+        posixpath.normpath(source.path)
+        for item in applications
+        for source in argocd.Application(item).compared
+    )
+    nested_folders = [other for other in map(_get_folder, others) if globs.covers(folder, other)]
     return any(
-        globs.covers(folder, path) and not any(globs.covers(other, path) for other in rivals)
+        globs.covers(folder, path) and not any(globs.covers(other, path) for other in nested_folders)
         for path in paths
     )
 
 
-def _folder(place: str) -> str:
-    return posixpath.dirname(place) or "." if place.endswith((".json", ".yaml", ".yml")) else place
-
-
-def _has_written(made: Iterable[JsonObject], since: datetime | None) -> bool:
-    return any(
-        _is_after(write.get("time"), since)
-        for item in made
-        for write in tables(item["metadata"].get("managedFields"))
-        if _is_of_the_set(write)
+def _get_folder(generator_path: str) -> str:
+    return (
+        posixpath.dirname(generator_path) or "."
+        if generator_path.endswith((".json", ".yaml", ".yml"))
+        else generator_path
     )
 
 
-def _is_of_the_set(write: JsonObject) -> bool:
+def _has_written(applications: Iterable[JsonObject], since: datetime | None) -> bool:
+    return any(
+        _is_after(write.get("time"), since)
+        for item in applications
+        for write in tables(item["metadata"].get("managedFields"))
+        if _is_controller_write(write)
+    )
+
+
+def _is_controller_write(write: JsonObject) -> bool:
     """Whether the ApplicationSet controller made a write. Its manager name varies, but it sets the owner."""
     scrubbed = "metadata.ownerReferences" in (write.get("fields") or ())
     return scrubbed or "f:ownerReferences" in table(write, "fieldsV1", "f:metadata")

@@ -11,23 +11,23 @@ from clusterspec.verify.change import Change
 
 USUAL_DEFAULTS = ("main", "master")
 _PUSH = re.compile(r"(?m)^(?P<commit>\w+) \S+?/(?P<branch>\S+)@\{(?P<time>\d+)\} update by push$")
-_ANSWER = timedelta(seconds=2)
+_WEBHOOK_LEAD = timedelta(seconds=2)
 """A webhook may reach Argo CD this long before `git push` returns."""
-_CACHED = timedelta(minutes=3)
+_REVISION_CACHE_TTL = timedelta(minutes=3)
 """How long the repo server caches the last revision that it resolved."""
 
 
 def earliest(change: Change, branch: str) -> datetime | None:
     """Return the earliest time at which a status could reflect the change, or None if unknown."""
-    if pushed := _pushed(change, branch):
-        return max(filter(None, (pushed - _ANSWER, committed(change))))
+    if pushed := _get_push_time(change, branch):
+        return max(filter(None, (pushed - _WEBHOOK_LEAD, committed(change))))
     return max(filter(None, (committed(change), change.earlier)), default=change.asked)
 
 
 def surely_seen(change: Change, branch: str) -> datetime | None:
     """Return the time after which every comparison includes the change, or None if unknown."""
-    pushed = _pushed(change, branch) or change.asked
-    return pushed + _CACHED if pushed else None
+    pushed = _get_push_time(change, branch) or change.asked
+    return pushed + _REVISION_CACHE_TTL if pushed else None
 
 
 def committed(change: Change, files: Iterable[str] = ()) -> datetime | None:
@@ -38,11 +38,11 @@ def committed(change: Change, files: Iterable[str] = ()) -> datetime | None:
     return datetime.fromtimestamp(int(seconds), UTC) if seconds.isdigit() else None
 
 
-def _pushed(change: Change, branch: str) -> datetime | None:
+def _get_push_time(change: Change, branch: str) -> datetime | None:
     """Return the push time from the reflog, which only the checkout that pushed has."""
     options = ("--walk-reflogs", "--remotes", "--max-count=200", "--date=unix", "--format=%H %gd %gs")
     log = change.history.said("log", "--no-show-signature", *options) if change.history else ""
     branches = USUAL_DEFAULTS if branch == argocd.DEFAULT_BRANCH else (branch,)
-    pushes = (found for found in _PUSH.finditer(log) if found["branch"] in branches)
-    times = (int(found["time"]) for found in pushes if found["commit"] == change.commit)
+    pushes = (match for match in _PUSH.finditer(log) if match["branch"] in branches)
+    times = (int(match["time"]) for match in pushes if match["commit"] == change.commit)
     return datetime.fromtimestamp(seconds, UTC) if (seconds := max(times, default=0)) else None

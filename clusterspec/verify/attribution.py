@@ -17,7 +17,7 @@ from clusterspec.websites import promises, served
 
 _CHANGES_SHOWN = 3
 _MAY_BE_OLDER = "no earlier run has looked for this, so it may be older"
-_OF_TWO_SIDES = frozenset({"Client", "IdentityProvider"})
+_LOGIN_MISMATCH_KINDS = frozenset({"Client", "IdentityProvider"})
 """The kinds of cause that say only that an application and its identity provider disagree."""
 
 
@@ -39,42 +39,56 @@ class Attribution:
         before, now, cause = self.comparison.before, self.comparison.now, entry.cause
         if before is None:
             return entry
-        own = origin.origin(before, now, cause, self.checkout)
-        if own.changes and not self._counts(own.changes):
-            own = origin.Origin()
-        near = own.changes or (() if own else self._near(before, entry))
-        blame = own.blame if own.blame.commit or not near else self._blame(near)
-        if near or own:
+        direct_origin = origin.origin(before, now, cause, self.checkout)
+        if direct_origin.changes and not self._is_plausible(direct_origin.changes):
+            direct_origin = origin.Origin()
+        nearby_changes = direct_origin.changes or (
+            () if direct_origin else self._find_nearby_changes(before, entry)
+        )
+        blame = (
+            direct_origin.blame
+            if direct_origin.blame.commit or not nearby_changes
+            else self._find_commit(nearby_changes)
+        )
+        if nearby_changes or direct_origin:
             is_known = self._was_looked_for(entry) or self.comparison.is_of_objects(entry.scenarios)
-            cause = _with_change(cause, near, blame, "" if is_known else _MAY_BE_OLDER)
-            return replace(entry, cause=_on_the_changed_side(cause, near))
+            cause = _with_change(cause, nearby_changes, blame, "" if is_known else _MAY_BE_OLDER)
+            return replace(entry, cause=_blame_changed_side(cause, nearby_changes))
         if not self._was_looked_for(entry):
             return entry
-        every = _weighty(self._deliberate or self.comparison.differences)
-        blame = self._blame(every) if every else self._of_revisions(before)
-        if not (every or blame.range):
+        all_changes = _prefer_significant(self._deliberate_changes or self.comparison.differences)
+        blame = self._find_commit(all_changes) if all_changes else self._find_commit_by_revision(before)
+        if not (all_changes or blame.range):
             return entry
         return replace(
-            entry, cause=_with_change(cause, every, blame, "nothing that is known to be on its path")
+            entry, cause=_with_change(cause, all_changes, blame, "nothing that is known to be on its path")
         )
 
-    def _near(self, before: Fingerprint, entry: Entry) -> Sequence[Difference]:
-        for starts in self._starts(entry):
-            found = [changed for changed, _ in paths.with_distances(before, self.comparison.now, starts)]
-            if found and self._counts(found):
-                return _weighty(found)
+    def _find_nearby_changes(self, before: Fingerprint, entry: Entry) -> Sequence[Difference]:
+        for starts in self._iter_start_points(entry):
+            on_path = [
+                difference for difference, _ in paths.with_distances(before, self.comparison.now, starts)
+            ]
+            if on_path and self._is_plausible(on_path):
+                return _prefer_significant(on_path)
         return ()
 
     @property
-    def _deliberate(self) -> list[Difference]:
+    def _deliberate_changes(self) -> list[Difference]:
         """The changes made by a commit or by hand, excluding the routine writes of controllers."""
-        return [changed for changed in self.comparison.differences if changed.range or changed.is_by_hand]
+        return [
+            difference
+            for difference in self.comparison.differences
+            if difference.range or difference.is_by_hand
+        ]
 
-    def _counts(self, changes: Sequence[Difference]) -> bool:
+    def _is_plausible(self, changes: Sequence[Difference]) -> bool:
         """Whether changes are a plausible cause. Label changes count only if nothing significant changed."""
-        return not all(map(_is_only_labelled, changes)) or all(map(suspects.is_slight, self._deliberate))
+        return not all(map(_is_only_labelled, changes)) or all(
+            map(suspects.is_slight, self._deliberate_changes)
+        )
 
-    def _starts(self, entry: Entry) -> Iterator[list[Start]]:
+    def _iter_start_points(self, entry: Entry) -> Iterator[list[Start]]:
         cause = entry.cause
         websites = [*dict.fromkeys((*cause.affects, *cause.hosts))]
         hops = [origin.as_ref(hop.name) for hop in cause.path]
@@ -99,34 +113,38 @@ class Attribution:
             next((result for result in self.scenarios if result.id == promises.STILL_SERVED), None),
         )
         then, now = (
-            {one.seen for one in served.recalled(record) if one.part == "login" and one.host in websites}
+            {
+                response.seen
+                for response in served.recalled(record)
+                if response.part == "login" and response.host in websites
+            }
             for record in records
         )
         return not then or then != now
 
-    def _blame(self, changes: Sequence[Difference]) -> Blame:
+    def _find_commit(self, changes: Sequence[Difference]) -> Blame:
         """Find the commit behind changes. Objects that an operator generates have no commit of their own."""
-        declared = [changed for changed in changes if not _is_derived(changed)] or changes
-        found = origin.blame_of(declared, self.checkout)
-        if found.candidates or not (found.range or all(map(_is_derived, changes))):
-            return found
+        declared = [difference for difference in changes if not _is_derived(difference)] or changes
+        direct_blame = origin.blame_of(declared, self.checkout)
+        if direct_blame.candidates or not (direct_blame.range or all(map(_is_derived, changes))):
+            return direct_blame
         # Flux variable substitution can change an object whose manifest did not change.
-        from_git = [changed for changed in self.comparison.differences if changed.range]
-        blames = (origin.blame_of([changed], self.checkout) for changed in from_git)
-        named = {blame.commit: blame for blame in blames if blame.candidates}
-        return next(iter(named.values())) if len(named) == 1 else found
+        from_git = [difference for difference in self.comparison.differences if difference.range]
+        blames = (origin.blame_of([difference], self.checkout) for difference in from_git)
+        unique_blames = {blame.commit: blame for blame in blames if blame.candidates}
+        return next(iter(unique_blames.values())) if len(unique_blames) == 1 else direct_blame
 
-    def _of_revisions(self, before: Fingerprint) -> Blame:
+    def _find_commit_by_revision(self, before: Fingerprint) -> Blame:
         """Find the commit from the applied revisions, for invisible changes such as a Secret's value."""
         now = self.comparison.now
-        moved = ((found.applier, diff.moved(before, now, found.applier)) for found in now.revisions)
+        moved = ((revision.applier, diff.moved(before, now, revision.applier)) for revision in now.revisions)
         blames = (
             commits.of_folder(Difference(applier, "changed", revisions=revisions), self.checkout)
             for applier, revisions in moved
             if revisions
         )
-        named = {blame.candidates: blame for blame in blames if blame.revert}
-        return next(iter(named.values())) if len(named) == 1 else Blame()
+        unique_blames = {blame.candidates: blame for blame in blames if blame.revert}
+        return next(iter(unique_blames.values())) if len(unique_blames) == 1 else Blame()
 
     def _was_looked_for(self, entry: Entry) -> bool:
         """Whether an earlier run checked for this problem. If not, it may be much older than the change."""
@@ -134,38 +152,44 @@ class Attribution:
         return earlier is not None and any(earlier.last_result(scenario) for scenario in entry.scenarios)
 
 
-def _is_derived(changed: Difference) -> bool:
-    is_made = len(changed.declared_by) > 1 or changed.object.kind == "Secret"
-    return is_made and not (changed.range or changed.is_by_hand)
+def _is_derived(difference: Difference) -> bool:
+    is_generated = len(difference.declared_by) > 1 or difference.object.kind == "Secret"
+    return is_generated and not (difference.range or difference.is_by_hand)
 
 
-def _is_only_labelled(changed: Difference) -> bool:
+def _is_only_labelled(difference: Difference) -> bool:
     """Whether only metadata changed, which restarts nothing, unlike a change to the pod template."""
-    return suspects.is_slight(changed) and all(field.path.startswith("metadata.") for field in changed.fields)
+    return suspects.is_slight(difference) and all(
+        field.path.startswith("metadata.") for field in difference.fields
+    )
 
 
-def _weighty(changes: Iterable[Difference]) -> list[Difference]:
-    every = list(changes)
-    return [changed for changed in every if not suspects.is_slight(changed)] or every
+def _prefer_significant(changes: Iterable[Difference]) -> list[Difference]:
+    all_changes = list(changes)
+    return [difference for difference in all_changes if not suspects.is_slight(difference)] or all_changes
 
 
 def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, first: str = "") -> Cause:
-    what = [f"{changed.object}: {changed.what}" for changed in changes]
+    descriptions = [f"{difference.object}: {difference.what}" for difference in changes]
     when = changes[0].when if len(changes) == 1 and not blame.range else ""
-    rest = [text.counted(len(what) - _CHANGES_SHOWN, "more object")] if what[_CHANGES_SHOWN:] else []
+    rest = (
+        [text.counted(len(descriptions) - _CHANGES_SHOWN, "more object")]
+        if descriptions[_CHANGES_SHOWN:]
+        else []
+    )
     return replace(
         cause,
-        change="; ".join(filter(None, (first, *what[:_CHANGES_SHOWN], *rest, when, str(blame)))),
+        change="; ".join(filter(None, (first, *descriptions[:_CHANGES_SHOWN], *rest, when, str(blame)))),
         commit=blame.commit.id if blame.commit else "",
         revert=blame.revert,
     )
 
 
-def _on_the_changed_side(cause: Cause, changes: Sequence[Difference]) -> Cause:
+def _blame_changed_side(cause: Cause, changes: Sequence[Difference]) -> Cause:
     """Point a login mismatch at the side that changed. Adapting the other side would entrench the mistake."""
-    if not changes or origin.as_ref(cause.object).kind not in _OF_TWO_SIDES:
+    if not changes or origin.as_ref(cause.object).kind not in _LOGIN_MISMATCH_KINDS:
         return cause
-    names = text.listed([str(changed.object) for changed in changes], _CHANGES_SHOWN)
+    names = text.listed([str(difference.object) for difference in changes], _CHANGES_SHOWN)
     advice = f"Correct or revert the change to {names}. If it is intended, update the other side of the login to match."
     message = f"{cause.object}: {cause.message}"
     return replace(cause, object=str(changes[0].object), message=message, remediation=advice)

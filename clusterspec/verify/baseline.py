@@ -16,7 +16,7 @@ from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import COMPARED_WITH, DECIDED, NO_RUN, VERIFIED, Earlier, of_cluster, uid_of
 from clusterspec.verify.revision import Target
 
-_MOST_RUNS = 60
+_MAX_RUNS = 60
 
 
 class Baseline:
@@ -34,49 +34,55 @@ class Baseline:
     def compare(self, snapshot: Snapshot, now: Fingerprint) -> Comparison:
         """Compare a snapshot with the baseline run."""
         if not self._is_chosen:
-            self._earlier, self._is_chosen = self._chosen(snapshot, now), True
+            self._earlier, self._is_chosen = self._choose_baseline(snapshot, now), True
         target = self._target
         committed = target.history.committed(target.commit) if target else ""
         return Comparison(self._earlier, now, is_of_a_commit=target is not None, committed=committed)
 
-    def _chosen(self, snapshot: Snapshot, now: Fingerprint) -> Earlier | None:
-        candidates = self._candidates(snapshot)
+    def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> Earlier | None:
+        candidates = self._iter_candidates(snapshot)
         if target := self._target:
-            return next((found for found in candidates if not _has_tried(found, target)), None)
+            return next((candidate for candidate in candidates if not _has_tried(candidate, target)), None)
         last = next(candidates, None)
         if last is None or COMPARED_WITH not in last.run.facts or not _is_same(last.fingerprint, now):
             return last
-        named = str(last.run.facts[COMPARED_WITH])
+        baseline_id = str(last.run.facts[COMPARED_WITH])
         return (
-            None if named == NO_RUN else next((found for found in candidates if found.run.id <= named), None)
+            None
+            if baseline_id == NO_RUN
+            else next((candidate for candidate in candidates if candidate.run.id <= baseline_id), None)
         )
 
-    def _candidates(self, snapshot: Snapshot) -> Iterator[Earlier]:
+    def _iter_candidates(self, snapshot: Snapshot) -> Iterator[Earlier]:
         """Yield the saved runs that checked this cluster's objects, newest first."""
         uid = uid_of(snapshot)
-        folders = store.folders(self._out)[:_MOST_RUNS]
-        for place, folder in enumerate(folders):
+        folders = store.folders(self._out)[:_MAX_RUNS]
+        for index, folder in enumerate(folders):
             run = of_cluster(folder, uid, self._cluster)
-            if run and run.namespace in {"", snapshot.namespace} and _has_judged_objects(run):
+            if run and run.namespace in {"", snapshot.namespace} and _has_checked_objects(run):
                 fingerprint = changes.of_run(folder)
                 yield Earlier(
-                    run, fingerprint, (*_of_same_state(folders[:place], fingerprint), *folders[place:])
+                    run,
+                    fingerprint,
+                    (*_find_runs_with_same_state(folders[:index], fingerprint), *folders[index:]),
                 )
 
 
-def _has_judged_objects(run: Run) -> bool:
+def _has_checked_objects(run: Run) -> bool:
     """Whether a run checked workloads. This includes finding that the cluster has none."""
     results = (result for result in run.scenarios if result.id == SCENARIOS["workloads"].id)
     return any(result.verdict in {*DECIDED, Verdict.UNSUPPORTED} or result.not_judged for result in results)
 
 
-def _of_same_state(later: Sequence[Path], fingerprint: Fingerprint | None) -> list[Path]:
+def _find_runs_with_same_state(later: Sequence[Path], fingerprint: Fingerprint | None) -> list[Path]:
     """Return the subsequent runs that saw the same objects, such as a verification's scenario run."""
     return [*takewhile(lambda folder: _is_same(changes.of_run(folder), fingerprint), reversed(later))][::-1]
 
 
-def _is_same(one: Fingerprint | None, other: Fingerprint | None) -> bool:
-    return bool(one and other and one.revisions == other.revisions and not changes.differences(one, other))
+def _is_same(first: Fingerprint | None, second: Fingerprint | None) -> bool:
+    return bool(
+        first and second and first.revisions == second.revisions and not changes.differences(first, second)
+    )
 
 
 def _has_tried(earlier: Earlier, target: Target) -> bool:
@@ -88,6 +94,8 @@ def _has_tried(earlier: Earlier, target: Target) -> bool:
         return True
     revisions = earlier.fingerprint.revisions if earlier.fingerprint else ()
     commits = {
-        changes.commit_of(word) for revision in revisions for word in (revision.applied, revision.attempted)
+        changes.commit_of(revision_name)
+        for revision in revisions
+        for revision_name in (revision.applied, revision.attempted)
     }
     return any(map(target.is_in, commits))

@@ -76,8 +76,8 @@ class Change:
     @property
     def earlier(self) -> datetime | None:
         """When the earlier run began."""
-        found = self.comparison.earlier if self.comparison else None
-        return text.moment(found.run.started) if found else None
+        baseline = self.comparison.earlier if self.comparison else None
+        return text.moment(baseline.run.started) if baseline else None
 
     def built_from(self, *folders: str) -> Files:
         """Return the changed files from which these folders' objects are built, before or after the change.
@@ -85,8 +85,8 @@ class Change:
         A kustomization includes its bases, components, patches and generator files. A plain folder includes all
         manifests below it. A chart includes its own files and its file:// dependencies.
         """
-        found = self.reading(folders)
-        return found.changed[0] if found else None
+        inputs = self.reading(folders)
+        return inputs.changed[0] if inputs else None
 
     def reading(
         self, places: tuple[str, ...], routes: tuple[Route, ...] = ((),), *, whole: bool = False
@@ -107,7 +107,7 @@ class Change:
         for commit in (self.since, self.commit):
             tree = artifact.tree(commit)
             present.clear()
-            for inputs in (Inputs(artifact, place, (commit,)) for place in places):
+            for inputs in (Inputs(artifact, location, (commit,)) for location in places):
                 for path in tree if whole else inputs.read:
                     for route, file in tree[path]:
                         read[route].add(file)
@@ -115,8 +115,8 @@ class Change:
                         if path in inputs.generated:
                             generated.setdefault(file, set()).update(inputs.generated[path])
         changed = tuple(frozenset(files.intersection(self.files or ())) for files in read)
-        every = NOTHING.union(*read)
-        return Reading(every, changed, generated, every - present)
+        all_files = NOTHING.union(*read)
+        return Reading(all_files, changed, generated, all_files - present)
 
     def substituting(self, variables: Iterable[str]) -> set[str]:
         """Return the files that refer to any of these variables as ${NAME}, with or without a default."""
@@ -124,10 +124,10 @@ class Change:
         if not (self.history and names):
             return set()
         pattern = rf"\$\{{#?({names})([^A-Za-z0-9_]|$)"
-        found = self.history.said(
+        grep_output = self.history.said(
             "grep", "--full-name", "--no-color", "-zlE", pattern, self.commit, "--", ":/"
         )
-        return {name.partition(":")[2] for name in found.split("\0") if name}
+        return {name.partition(":")[2] for name in grep_output.split("\0") if name}
 
     def manifests(self, commit: str, file: str) -> list[JsonObject]:
         """Parse the manifests in a file. Return none if it is not YAML or is missing from a partial clone."""
@@ -138,24 +138,28 @@ class Change:
     def declared(self, commit: str, file: str) -> set[tuple[str, str]]:
         """Return the kinds and names of the objects in a file."""
         manifests = self.manifests(commit, file)
-        named = (
-            (one.get("kind"), table(one, "metadata").get("name")) for one in manifests if "apiVersion" in one
+        identities = (
+            (manifest.get("kind"), table(manifest, "metadata").get("name"))
+            for manifest in manifests
+            if "apiVersion" in manifest
         )
-        return {(str(kind), str(name)) for kind, name in named if kind and name}
+        return {(str(kind), str(name)) for kind, name in identities if kind and name}
 
     def within(self, *places: str) -> Files:
         """Return the changed files at or below these paths, which may contain `*`, `**` and `{a,b}`."""
         if self.files is None:
             return None
-        patterns = [posixpath.normpath(place.lstrip("/") or ".") for place in places]
-        return frozenset(file for file in self.files if any(globs.covers(one, file) for one in patterns))
+        patterns = [posixpath.normpath(location.lstrip("/") or ".") for location in places]
+        return frozenset(
+            file for file in self.files if any(globs.covers(pattern, file) for pattern in patterns)
+        )
 
 
 UNKNOWN = Change()
 
 
-def together(every: Iterable[Files]) -> Files:
+def together(file_sets: Iterable[Files]) -> Files:
     """Return the union of file sets. The result is unknown if one set is unknown and the rest are empty."""
-    parts = list(every)
+    parts = list(file_sets)
     known = frozenset(file for files in parts for file in files or ())
     return None if None in parts and not known else known

@@ -13,7 +13,7 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning.guard import contexts, isolation
 from clusterspec.provisioning.guard.contexts import Command, Identities
 
-_OF_THIS_PROCESS = ("/dev/fd/", "/dev/stdin", "/proc/")
+_PROCESS_LOCAL_PATHS = ("/dev/fd/", "/dev/stdin", "/proc/")
 _WORKSTATION = LocalVantage("workstation")
 
 
@@ -56,13 +56,15 @@ def run(words: Sequence[str], access: Kubeconfig, identity: str | None = None) -
     overrides = [
         context for context in _check_overrides(command, access, identities) if context.files == access.files
     ]
-    files = [file for file in access.files if file.is_file() and not str(file).startswith(_OF_THIS_PROCESS)]
+    files = [
+        file for file in access.files if file.is_file() and not str(file).startswith(_PROCESS_LOCAL_PATHS)
+    ]
     with isolation.isolate(
         command, files, [access, *overrides, *identities.find_aliases(access)]
     ) as environment:
         status = subprocess.run(words, check=False, env=environment).returncode
-    ended = f"was killed by signal {-status}" if status < 0 else f"has failed with status {status}"
-    return f"{Path(words[0]).name} {ended}" if status else ""
+    failure = f"was killed by signal {-status}" if status < 0 else f"has failed with status {status}"
+    return f"{Path(words[0]).name} {failure}" if status else ""
 
 
 def _check_overrides(command: Command, access: Kubeconfig, identities: Identities) -> list[Kubeconfig]:

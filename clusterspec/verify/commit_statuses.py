@@ -21,7 +21,7 @@ TOKEN_VARIABLE = "CLUSTERSPEC_FORGE_TOKEN"  # noqa: S105 - the name of a variabl
 _DESCRIPTION_CHARACTERS = 140
 """GitHub rejects longer descriptions."""
 _SLUG = re.compile(r"[\w.-]+/[\w.-]+")
-_IN_THE_API = ("/api/v1/repos", "/api/v3/repos", "//api.github.com/repos")
+_API_PATH_SUFFIXES = ("/api/v1/repos", "/api/v3/repos", "//api.github.com/repos")
 _HINTS = {
     HTTPStatus.UNAUTHORIZED: "the token is not valid",
     HTTPStatus.FORBIDDEN: "the token needs permission to write statuses (write:repository on Gitea and Forgejo)",
@@ -50,21 +50,23 @@ class Forge:
             Problem: the address or the token is missing or malformed.
 
         """
-        own = "/".join(environment.get(name, "") for name in ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY"))
+        workflow_url = "/".join(
+            environment.get(name, "") for name in ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY")
+        )
         if not address and not environment.get("GITHUB_REPOSITORY"):
             raise Problem(
                 "no workflow names the repository for the commit status",
                 "name it: --commit-status=https://git.example.org/ops/cluster",
             )
-        server, repository = _split(address or own)
+        server, repository = _split_url(address or workflow_url)
         token = environment.get(TOKEN_VARIABLE, "").strip()
         if not token:
             raise Problem(f"the commit status needs a token in ${TOKEN_VARIABLE}", "set this variable")
-        in_own_workflow = f"{server}/{repository}" == own
-        api = (in_own_workflow and environment.get("GITHUB_API_URL")) or _api(server)
+        in_own_workflow = f"{server}/{repository}" == workflow_url
+        api = (in_own_workflow and environment.get("GITHUB_API_URL")) or _get_api_url(server)
         # A workflow run's URL contains the run number on Gitea and Forgejo, but the run id on GitHub.
         run = environment.get("GITHUB_RUN_NUMBER" if api.endswith("/api/v1") else "GITHUB_RUN_ID")
-        link = f"{own}/actions/runs/{run}" if in_own_workflow and run else ""
+        link = f"{workflow_url}/actions/runs/{run}" if in_own_workflow and run else ""
         return cls(api.rstrip("/"), repository, Secret(TOKEN_VARIABLE, token), link)
 
     def set(self, commit: str, cluster: str, state: State, description: str) -> None:
@@ -78,15 +80,17 @@ class Forge:
         url = f"{self.api}/repos/{self.repository}/statuses/{commit}"
         headers = {"Authorization": f"token {self.token.reveal()}"}
         try:
-            answer = delivery.request("POST", url, headers=headers, json=status)
+            response = delivery.request("POST", url, headers=headers, json=status)
         except Rejected as rejected:
-            hint = next((words for code, words in _HINTS.items() if code == rejected.status), "")
+            hint = next((advice for code, advice in _HINTS.items() if code == rejected.status), "")
             raise Rejected(": ".join(filter(None, (str(rejected), hint))), rejected.status) from None
-        if answer.status_code != HTTPStatus.CREATED:
-            raise NotDelivered(f"the response is {answer.status_code}; expected 201 from Gitea, Forgejo or GitHub")
+        if response.status_code != HTTPStatus.CREATED:
+            raise NotDelivered(
+                f"the response is {response.status_code}; expected 201 from Gitea, Forgejo or GitHub"
+            )
 
 
-def _split(address: str) -> tuple[str, str]:
+def _split_url(address: str) -> tuple[str, str]:
     """Return the server, which may have a path, and the repository."""
     try:
         parts = urlsplit(address)
@@ -96,17 +100,17 @@ def _split(address: str) -> tuple[str, str]:
         raise Problem(
             "the address for the commit status contains credentials", f"put the token into ${TOKEN_VARIABLE}"
         )
-    *above, owner, name = ["", *parts.path.strip("/").removesuffix(".git").split("/")]
+    *prefix, owner, name = ["", *parts.path.strip("/").removesuffix(".git").split("/")]
     if parts.scheme not in {"http", "https"} or not parts.netloc or not _SLUG.fullmatch(f"{owner}/{name}"):
         raise Problem(
             "the address for the commit status is not a repository URL",
             "write it like https://git.example.org/ops/cluster",
         )
-    return f"{parts.scheme}://{parts.netloc}{'/'.join(above)}", f"{owner}/{name}"
+    return f"{parts.scheme}://{parts.netloc}{'/'.join(prefix)}", f"{owner}/{name}"
 
 
-def _api(server: str) -> str:
-    if server.endswith(_IN_THE_API):
+def _get_api_url(server: str) -> str:
+    if server.endswith(_API_PATH_SUFFIXES):
         return server.removesuffix("/repos")
     host = urlsplit(server).hostname or ""
     if host == "github.com" or host.endswith(".ghe.com"):

@@ -20,8 +20,8 @@ from clusterspec.websites import promises
 
 Age = Literal["new", "still there", "older"]
 """"older" means that the baseline run does not have the finding, but the change did not cause it."""
-_OF_OBJECTS = frozenset(subject.id for subject in SCENARIOS.values())
-_SLACK = timedelta(seconds=30)
+_SNAPSHOT_SCENARIOS = frozenset(subject.id for subject in SCENARIOS.values())
+_CLOCK_SKEW = timedelta(seconds=30)
 """The tolerated clock skew between the nodes and the API server."""
 
 
@@ -74,7 +74,7 @@ class Comparison:
 
     def touches(self, ref: Ref) -> bool:
         """Whether anything on an object's dependency path has changed or may have changed."""
-        if self.before is None or any(changed.object.kind == "Node" for changed in self.differences):
+        if self.before is None or any(difference.object.kind == "Node" for difference in self.differences):
             return True
         return bool(self.differences and changes.changed_on_path(self.before, self.now, [ref]))
 
@@ -84,7 +84,7 @@ class Comparison:
         if self.earlier is None or (scenario == promises.STILL_SERVED and not cause.warning):
             return "new"
         if not findings.identities(cause).isdisjoint(self._old) or (
-            scenario not in _OF_OBJECTS and self.earlier.had(scenario, cause)
+            scenario not in _SNAPSHOT_SCENARIOS and self.earlier.had(scenario, cause)
         ):
             return "new" if self._has_spread(cause) else "still there"
         is_on_a_changed_path = self._is_on_a_changed_path(cause)
@@ -94,14 +94,14 @@ class Comparison:
         if is_on_a_changed_path:
             return "new"
         # A pod that keeps failing goes from one reason to the next.
-        if scenario in _OF_OBJECTS and cause.object in self._failing:
+        if scenario in _SNAPSHOT_SCENARIOS and cause.object in self._failing:
             return "older"
         return "older" if self._began_before_the_change(cause) else "new"
 
     @staticmethod
     def is_of_objects(scenarios: Iterable[str]) -> bool:
         """Whether any of these scenarios is a snapshot check, which every verification runs."""
-        return not _OF_OBJECTS.isdisjoint(scenarios)
+        return not _SNAPSHOT_SCENARIOS.isdisjoint(scenarios)
 
     def new(self, scenarios: Iterable[Scenario]) -> Iterator[Cause]:
         """Yield the new findings that made these scenarios fail."""
@@ -110,29 +110,37 @@ class Comparison:
 
     def _has_spread(self, cause: Cause) -> bool:
         """Whether a pre-existing cause now also breaks an object that the change touched."""
-        changed = {str(found.object) for found in self.differences if _is_active(found)}
-        return any(effect in changed and effect not in self._failing for effect in cause.effects)
+        changed_objects = {
+            str(difference.object) for difference in self.differences if _is_active(difference)
+        }
+        return any(effect in changed_objects and effect not in self._failing for effect in cause.effects)
 
     def _is_on_a_changed_path(self, cause: Cause) -> bool:
         if self.before is None:
             return True
         subject = origin.as_ref(cause.object)
-        tried = [
-            [found.attempted for found in side.revisions if found.applier == subject]
+        attempted_revisions = [
+            [revision.attempted for revision in side.revisions if revision.applier == subject]
             for side in (self.before, self.now)
         ]
-        return tried[0] != tried[1] or any(map(_is_active, origin.changed_for(self.before, self.now, cause)))
+        return attempted_revisions[0] != attempted_revisions[1] or any(
+            map(_is_active, origin.changed_for(self.before, self.now, cause))
+        )
 
     def _began_before_the_change(self, cause: Cause) -> bool:
         began = text.moment(cause.since)
-        if began is None or any(changed.object.kind == "Node" for changed in self.differences):
+        if began is None or any(difference.object.kind == "Node" for difference in self.differences):
             return False
         if not self.differences:
             # A commit may fail before it changes an object, or change only the value of a Secret.
-            return self._is_of_a_commit and self._committed is not None and began < self._committed - _SLACK
-        written = [text.moment(changed.at) for changed in self.differences]
-        return all(moment is not None and began < moment - _SLACK for moment in written)
+            return (
+                self._is_of_a_commit and self._committed is not None and began < self._committed - _CLOCK_SKEW
+            )
+        change_times = [text.moment(difference.at) for difference in self.differences]
+        return all(moment is not None and began < moment - _CLOCK_SKEW for moment in change_times)
 
 
-def _is_active(changed: Difference) -> bool:
-    return not changed.fields or not all(suspect_fields.is_inert(changed, field) for field in changed.fields)
+def _is_active(difference: Difference) -> bool:
+    return not difference.fields or not all(
+        suspect_fields.is_inert(difference, field) for field in difference.fields
+    )

@@ -17,15 +17,15 @@ __all__ = ["Delivery", "Source", "Wanted", "applications", "deliveries", "short"
 
 def sources(snapshot: Snapshot) -> list[Source]:
     """Return the repositories from which something is applied."""
-    found: dict[str, Source] = {}
+    by_name: dict[str, Source] = {}
     for source in (*flux_sources.sources(snapshot), *argo_delivery.sources(snapshot)):
-        earlier = found.get(source.name, source)
-        found[source.name] = replace(
+        earlier = by_name.get(source.name, source)
+        by_name[source.name] = replace(
             source,
             has_failed=earlier.has_failed or source.has_failed,
             commits=tuple(dict.fromkeys(filter(None, (*earlier.commits, *source.commits)))),
         )
-    return list(found.values())
+    return list(by_name.values())
 
 
 def deliveries(

@@ -23,7 +23,7 @@ VERIFIED = "verified commit"
 """The key of the fact in which a verification stores the commit that it waited for."""
 NO_RUN = "no run"
 DECIDED = frozenset({Verdict.PASS, Verdict.FAIL})
-_MOST_RUNS_SEARCHED = 20
+_MAX_RUNS_SEARCHED = 20
 
 
 @dataclass(frozen=True)
@@ -38,18 +38,18 @@ class Earlier:
     @property
     def causes(self) -> list[Cause]:
         """All findings of the run, including warnings and accepted findings."""
-        return [cause for scenario in self.run.scenarios for cause in _found_by(scenario)]
+        return [cause for scenario in self.run.scenarios for cause in _list_findings(scenario)]
 
     def last_result(self, scenario: str, hosts: tuple[str, ...] = ()) -> Scenario | None:
         """Return a scenario's latest pass or failure. If ``hosts`` are given, it must cover one of them."""
-        decided = (result for result in self._results(scenario) if result.verdict in DECIDED)
+        decided = (result for result in self._iter_results(scenario) if result.verdict in DECIDED)
         return next((result for result in decided if has_asked(result, hosts)), None)
 
     def has_tried(self, scenario: str) -> bool:
         """Whether any run has this scenario, with whatever verdict."""
-        return any(self._results(scenario))
+        return any(self._iter_results(scenario))
 
-    def _results(self, scenario: str) -> Iterator[Scenario]:
+    def _iter_results(self, scenario: str) -> Iterator[Scenario]:
         runs = filter(None, map(self._load, self.folders)) if self.folders else (self.run,)
         return (result for run in runs for result in run.scenarios if result.id == scenario)
 
@@ -57,13 +57,17 @@ class Earlier:
         """Whether the last verdict on a scenario had this finding."""
         result = self.last_result(scenario, cause.affects)
         return (
-            result is not None and is_among(cause, _found_by(result)) and not self.is_outdated(result, cause)
+            result is not None
+            and is_among(cause, _list_findings(result))
+            and not self.is_outdated(result, cause)
         )
 
     def is_outdated(self, result: Scenario, cause: Cause) -> bool:
         """Whether a failure's dependencies changed after an older run saw it, so it may have been fixed."""
         runs = ((folder, run) for folder, run in self._loaded.items() if run and run.id < self.run.id)
-        folder = next((folder for folder, run in runs if any(each is result for each in run.scenarios)), None)
+        folder = next(
+            (folder for folder, run in runs if any(candidate is result for candidate in run.scenarios)), None
+        )
         then, later = folder and changes.of_run(folder), self.fingerprint
         if not (then and later):
             return False
@@ -71,8 +75,8 @@ class Earlier:
         if any(start.kind == "Host" or start in later.objects for start in starts):
             return bool(changes.changed_on_path(then, later, starts))
         # Other causes have no known dependency path, so use the change to which that run attributed them.
-        named = " ".join(f"{old.object} {old.change}" for old in result.diagnosis)
-        return any(str(changed.object) in named for changed in changes.differences(then, later))
+        blamed_text = " ".join(f"{old.object} {old.change}" for old in result.diagnosis)
+        return any(str(difference.object) in blamed_text for difference in changes.differences(then, later))
 
     def _load(self, folder: Path) -> Run | None:
         if folder not in self._loaded:
@@ -83,7 +87,7 @@ class Earlier:
 def last_served(out: Path, snapshot: Snapshot, cluster: str) -> Scenario | None:
     """Return the newest record of what the websites of a cluster have served."""
     runs = (
-        of_cluster(folder, uid_of(snapshot), cluster) for folder in store.folders(out)[:_MOST_RUNS_SEARCHED]
+        of_cluster(folder, uid_of(snapshot), cluster) for folder in store.folders(out)[:_MAX_RUNS_SEARCHED]
     )
     results = (
         result for run in runs if run for result in run.scenarios if result.id == promises.STILL_SERVED
@@ -96,16 +100,16 @@ def uid_of(snapshot: Snapshot) -> str:
     return str(part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", ""))
 
 
-def _found_by(scenario: Scenario) -> tuple[Cause, ...]:
+def _list_findings(scenario: Scenario) -> tuple[Cause, ...]:
     return (*scenario.diagnosis, *scenario.warnings, *scenario.accepted)
 
 
 def has_asked(result: Scenario, hosts: tuple[str, ...]) -> bool:
     """Whether a scenario covered any of these hosts. Only website scenarios can cover a subset."""
-    observed = {seen.what for step in result.steps for seen in step.observations}
-    named = {host for cause in _found_by(result) for host in cause.affects}
+    observed = {observation.what for step in result.steps for observation in step.observations}
+    affected_hosts = {host for cause in _list_findings(result) for host in cause.affects}
     is_of_hosts = result.id in promises.OF_HOSTS
-    return not (hosts and is_of_hosts) or not (observed | named).isdisjoint(hosts)
+    return not (hosts and is_of_hosts) or not (observed | affected_hosts).isdisjoint(hosts)
 
 
 def of_cluster(folder: Path, uid: str, name: str) -> Run | None:

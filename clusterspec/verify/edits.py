@@ -35,28 +35,32 @@ def edit(change: Change, ref: Ref, files: Collection[str], generated: Mapping[st
     generator to the names of the generated objects.
     """
     sides: tuple[dict[str, set[str]], ...] = ({}, {})
-    declaring: set[str] = set()
+    declaring_files: set[str] = set()
     for file in files:
         is_generated = ref.kind in _GENERATORS and generated_name(ref.name) in generated.get(file, ())
-        read = _of_file if is_generated else _of_manifests
+        read = _read_generator_file if is_generated else _read_manifests
         for side, commit in zip(sides, (change.since, change.commit), strict=True):
             for key, value in read(change, commit, file, ref):
-                side.setdefault(key, set()).add(_normal(value))
-                declaring.add(file)
+                side.setdefault(key, set()).add(_normalize_value(value))
+                declaring_files.add(file)
     if keys := frozenset(key for key in {*sides[0], *sides[1]} if sides[0].get(key) != sides[1].get(key)):
-        return Edit(keys, frozenset(declaring))
-    if declaring and ref.kind in _GENERATORS:
+        return Edit(keys, frozenset(declaring_files))
+    if declaring_files and ref.kind in _GENERATORS:
         return Edit()
     differences = change.comparison.differences if change.comparison else ()
-    seen = (found for found in differences if found.object == ref and (found.range or not change.commit))
-    keys = frozenset(key for found in seen for key in _keys(found))
+    own_differences = (
+        difference
+        for difference in differences
+        if difference.object == ref and (difference.range or not change.commit)
+    )
+    keys = frozenset(key for difference in own_differences for key in _list_changed_keys(difference))
     return Edit(keys, None if change.files is None else frozenset(files) or None) if keys else Edit()
 
 
-def _keys(found: Difference) -> Iterator[str]:
-    if not found.fields:
+def _list_changed_keys(difference: Difference) -> Iterator[str]:
+    if not difference.fields:
         yield ANY
-    for path in (field.path for field in found.fields):
+    for path in (field.path for field in difference.fields):
         top, _, rest = path.partition(".")
         if top == "spec":
             yield re.split(r"[.\[]", rest)[0]
@@ -64,24 +68,24 @@ def _keys(found: Difference) -> Iterator[str]:
             yield rest if top == "data" and path != fields.WRITTEN and re.fullmatch(r"[\w.-]+", rest) else ANY
 
 
-def _of_file(change: Change, commit: str, file: str, _: Ref) -> Iterator[tuple[str, object]]:
+def _read_generator_file(change: Change, commit: str, file: str, _: Ref) -> Iterator[tuple[str, object]]:
     """Yield the keys and values of a generator's input: an env file, or the content of a single key."""
     content = change.history.said("cat-file", "blob", f"{commit}:{file}") if change.history else ""
     lines = [line.strip() for line in content.splitlines() if line.strip()[:1] not in {"", "#"}]
     assignments = [*filter(None, map(_ASSIGNMENT.fullmatch, lines))]
     yield from (
-        ((found[1], found[2]) for found in assignments)
+        ((match[1], match[2]) for match in assignments)
         if len(assignments) == len(lines)
         else [(ANY, content)]
     )
 
 
-def _of_manifests(change: Change, commit: str, file: str, ref: Ref) -> Iterator[tuple[str, object]]:
+def _read_manifests(change: Change, commit: str, file: str, ref: Ref) -> Iterator[tuple[str, object]]:
     name = generated_name(ref.name)
     for manifest in change.manifests(commit, file):
         metadata = table(manifest, "metadata")
         if metadata.get("name") == name and metadata.get("namespace", ref.namespace) == ref.namespace:
-            yield from _declared(manifest, ref.kind).items()
+            yield from _get_declared_values(manifest, ref.kind).items()
         for generator in tables(manifest.get(_GENERATORS.get(ref.kind, ""))):
             if generator.get("name") == name:
                 literals = (str(literal).partition("=") for literal in generator.get("literals") or ())
@@ -89,7 +93,7 @@ def _of_manifests(change: Change, commit: str, file: str, ref: Ref) -> Iterator[
                 yield ANY, [generator.get("files"), generator.get("envs")]
 
 
-def _declared(manifest: JsonObject, kind: str) -> JsonObject:
+def _get_declared_values(manifest: JsonObject, kind: str) -> JsonObject:
     if (manifest.get("kind"), kind) == ("SealedSecret", "Secret"):
         return table(manifest, "spec", "encryptedData")
     if manifest.get("kind") != kind:
@@ -99,10 +103,10 @@ def _declared(manifest: JsonObject, kind: str) -> JsonObject:
     }
 
 
-def _normal(value: object) -> str:
+def _normalize_value(value: object) -> str:
     """Normalize YAML, because comments and key order in chart values do not trigger a new release."""
     try:
-        read = yaml.safe_load(value) if isinstance(value, str) else value
-        return yaml.safe_dump(read if isinstance(read, dict) else value, sort_keys=True)
+        parsed_value = yaml.safe_load(value) if isinstance(value, str) else value
+        return yaml.safe_dump(parsed_value if isinstance(parsed_value, dict) else value, sort_keys=True)
     except (yaml.YAMLError, ValueError, TypeError, RecursionError):
         return repr(value)

@@ -38,7 +38,7 @@ class Content:
     @property
     def ways(self) -> list[Way]:
         """The source chains through which the change may arrive."""
-        return [way for way, files in self.changed if files != NOTHING]
+        return [chain for chain, files in self.changed if files != NOTHING]
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,26 +60,34 @@ class Inputs:
     @cached_property
     def contents(self) -> dict[Ref, Content]:
         """The source content of each Kustomization."""
-        every = {ref: flux.Kustomization(item) for ref, item in self.snapshot.of("Kustomization").items()}
-        return {ref: self.content(one.source, (one.path, *one.components)) for ref, one in every.items()}
+        kustomizations = {
+            ref: flux.Kustomization(item) for ref, item in self.snapshot.of("Kustomization").items()
+        }
+        return {
+            ref: self.content(kustomization.source, (kustomization.path, *kustomization.components))
+            for ref, kustomization in kustomizations.items()
+        }
 
     def content(self, source: Ref, places: Sequence[str]) -> Content:
         """Return the part of the change that affects these folders and files of a source."""
-        every = [*flux_sources.ways(self.snapshot, source)]
-        own = [way for way in every if self.progress.standing(way.links[0]) != "foreign"]
-        if not own:
+        all_chains = [*flux_sources.ways(self.snapshot, source)]
+        own_chains = [chain for chain in all_chains if self.progress.standing(chain.links[0]) != "foreign"]
+        if not own_chains:
             return Content()
-        routes = tuple(way.route for way in own)
+        routes = tuple(chain.route for chain in own_chains)
         reading = self.change.reading(tuple(places), routes)
-        if reading and not reading.files and len(own) < len(every):
+        if reading and not reading.files and len(own_chains) < len(all_chains):
             # The kustomization is in another repository and cannot be read, so assume that it uses every file.
             reading = self.change.reading((".",), routes, whole=True)
         # Which folder of a repository has been packed into an OCI artifact is not recorded.
-        is_packed = any(way.links[0].kind != "GitRepository" for way in own)
+        is_packed = any(chain.links[0].kind != "GitRepository" for chain in own_chains)
         if reading is None or (is_packed and not (reading.files and places[0].strip("./"))):
-            known = (way for way in own if self.progress.standing(way.links[0]) != "elsewhere")
-            return Content(tuple((way, None) for way in known))
-        return Content(tuple(zip(own, reading.changed, strict=True)), reading if own == every else None)
+            known = (chain for chain in own_chains if self.progress.standing(chain.links[0]) != "elsewhere")
+            return Content(tuple((chain, None) for chain in known))
+        return Content(
+            tuple(zip(own_chains, reading.changed, strict=True)),
+            reading if own_chains == all_chains else None,
+        )
 
     def lag(self, content: Content) -> Lag | None:
         """Return where the change is delayed on its way to a consumer, if anywhere."""
@@ -88,26 +96,26 @@ class Inputs:
 
     def redeclared(self, ref: Ref) -> Files:
         """Return the files in which the change edited an object's spec, ignoring ``spec.suspend``."""
-        found = self._edit(ref)
-        return found.files if found.keys - {"suspend"} else NOTHING
+        object_edit = self._find_edit(ref)
+        return object_edit.files if object_edit.keys - {"suspend"} else NOTHING
 
     def of_sources(self, source: Ref) -> tuple[Files, Lag | None]:
         """Return the files that edited a consumer's sources, and the first such source not yet reconciled."""
-        links = {link for way in flux_sources.ways(self.snapshot, source) for link in way.links}
+        links = {link for chain in flux_sources.ways(self.snapshot, source) for link in chain.links}
         edited = {link: files for link in sorted(links) if (files := self.redeclared(link)) != NOTHING}
-        return together(edited.values()), next(self._unseen(edited), None)
+        return together(edited.values()), next(self._find_unreconciled(edited), None)
 
     def settings(self, named: Iterable[tuple[Ref, str]]) -> Iterator[Setting]:
         """Yield the edited ConfigMaps and Secrets. ``named`` pairs each with the key in use, or "" for all."""
         for ref, key in named:
-            found = self._edit(ref)
-            if found.keys and (not key or not found.keys.isdisjoint({key, ANY})):
-                item, applier = self.snapshot.get(ref), self._applier(ref)
+            object_edit = self._find_edit(ref)
+            if object_edit.keys and (not key or not object_edit.keys.isdisjoint({key, ANY})):
+                item, applier = self.snapshot.get(ref), self._find_applier(ref)
                 # A user who may not list Secrets still sees when their Kustomization has changed something.
                 written = fields.last_write(item)[0] or flux.last_change(self.snapshot.get(applier or ref))
-                yield Setting(ref, found, text.moment(written), applier)
+                yield Setting(ref, object_edit, text.moment(written), applier)
 
-    def _unseen(self, edited: Iterable[Ref]) -> Iterator[Lag]:
+    def _find_unreconciled(self, edited: Iterable[Ref]) -> Iterator[Lag]:
         for ref in edited:
             source = flux.Source(self.snapshot.get(ref))
             if source.is_suspended:
@@ -117,12 +125,12 @@ class Inputs:
             elif source.item and not source.is_ready:
                 yield "behind", f"{ref} has not reconciled its new spec yet"
 
-    def _edit(self, ref: Ref) -> Edit:
-        content = self.contents.get(self._applier(ref) or Ref("", "", ""), Content())
+    def _find_edit(self, ref: Ref) -> Edit:
+        content = self.contents.get(self._find_applier(ref) or Ref("", "", ""), Content())
         generated = content.reading.generated if content.reading else {}
         return edits.edit(self.change, ref, content.files or NOTHING, generated)
 
-    def _applier(self, ref: Ref) -> Ref | None:
+    def _find_applier(self, ref: Ref) -> Ref | None:
         return self._appliers.get(ref) or flux.applier(self.snapshot.get(ref))
 
     @cached_property

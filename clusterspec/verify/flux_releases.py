@@ -21,57 +21,62 @@ def deliveries(inputs: Inputs) -> Iterator[Delivery]:
     for ref, item in inputs.snapshot.of("HelmRelease").items():
         release = flux.HelmRelease(item)
         chart = Derived(inputs.snapshot.get(release.chart))
-        places = chart.chart_files if release.chart.kind == "HelmChart" else (".",)
+        chart_paths = chart.chart_files if release.chart.kind == "HelmChart" else (".",)
         is_packed = "OCIRepository" in {release.chart.kind, chart.maker.kind}
-        content = Content() if is_packed else inputs.content(release.chart, places)
+        content = Content() if is_packed else inputs.content(release.chart, chart_paths)
         settings = [*inputs.settings(release.values_from)]
-        of_sources, unseen = inputs.of_sources(release.chart)
+        source_files, source_lag = inputs.of_sources(release.chart)
         files = together(
-            (content.files, of_sources, inputs.redeclared(ref), *(setting.edit.files for setting in settings))
+            (
+                content.files,
+                source_files,
+                inputs.redeclared(ref),
+                *(setting.edit.files for setting in settings),
+            )
         )
         if files == NOTHING:
             continue
-        stage, why = (
+        stage, reason = (
             (("held", "it is suspended") if release.is_suspended else None)
-            or unseen
+            or source_lag
             or inputs.lag(content)
-            or _unpacked(inputs, chart, content)
-            or _blocked(inputs, release)
-            or _unreleased(ref, release, chart, content, settings)
+            or _check_chart_version(inputs, chart, content)
+            or _check_dependencies(inputs, release)
+            or _check_release(ref, release, chart, content, settings)
             or ("applied", _ONLY_NEW_VERSIONS if content.files is None and chart.needs_new_version else "")
         )
-        yield Delivery(ref, str(release.chart), stage, why, places[0], files)
+        yield Delivery(ref, str(release.chart), stage, reason, chart_paths[0], files)
 
 
-def _unpacked(inputs: Inputs, chart: Derived, content: Content) -> Lag | None:
+def _check_chart_version(inputs: Inputs, chart: Derived, content: Content) -> Lag | None:
     """Detect a chart edit without a version bump, which source-controller ignores by default."""
     if not (content.files and chart.needs_new_version):
         return None
-    change, read = inputs.change, flux.Source(inputs.snapshot.get(chart.maker)).fetched
+    change, source_fetched_at = inputs.change, flux.Source(inputs.snapshot.get(chart.maker)).fetched
     versions = {
         tuple(str(manifest.get("version")) for manifest in change.manifests(commit, file))
         for file in content.files
         if file.endswith(posixpath.join(posixpath.basename(chart.chart_files[0]), "Chart.yaml"))
         for commit in (change.since, change.commit)
     }
-    is_packed_anew = bool(chart.fetched and read and chart.fetched >= read)
-    return None if len(versions) > 1 or is_packed_anew else ("held", _ONLY_NEW_VERSIONS)
+    is_repackaged = bool(chart.fetched and source_fetched_at and chart.fetched >= source_fetched_at)
+    return None if len(versions) > 1 or is_repackaged else ("held", _ONLY_NEW_VERSIONS)
 
 
-def _blocked(inputs: Inputs, release: flux.HelmRelease) -> Lag | None:
+def _check_dependencies(inputs: Inputs, release: flux.HelmRelease) -> Lag | None:
     queue, seen = [release] if release.waits_for_dependency else [], set[Ref]()
     while queue:
-        for needed in set(queue.pop().dependencies) - seen:
-            seen.add(needed)
-            other = flux.HelmRelease(inputs.snapshot.get(needed))
+        for dependency in set(queue.pop().dependencies) - seen:
+            seen.add(dependency)
+            other = flux.HelmRelease(inputs.snapshot.get(dependency))
             if other.waits_for_dependency and not other.is_suspended:
                 queue.append(other)
             elif other.has_failed and not other.is_under_way:
-                return "held", f"it depends on {needed}, which is not ready"
+                return "held", f"it depends on {dependency}, which is not ready"
     return ("behind", "it waits for a HelmRelease that it depends on") if seen else None
 
 
-def _unreleased(
+def _check_release(
     ref: Ref, release: flux.HelmRelease, chart: Derived, content: Content, settings: Sequence[Setting]
 ) -> Lag | None:
     reason = release.ready.get("reason")
@@ -83,18 +88,20 @@ def _unreleased(
         *(entry.deployed for entry in release.history),
         release.reconciled if release.has_failed else None,
     )
-    acted = max(filter(None, attempts), default=None)
+    last_attempt = max(filter(None, attempts), default=None)
     for setting in settings:
-        if setting.written and not (acted and acted >= setting.written):
+        if setting.written and not (last_attempt and last_attempt >= setting.written):
             command = f"flux reconcile helmrelease {ref.name} -n {ref.namespace}"
             return "behind", f"it has made no release with the new values of {setting.object} (`{command}`)"
     # A generated artifact may report the revision of a part that did not change.
-    is_told = (
+    is_revision_reliable = (
         release.chart.kind != "ExternalArtifact" or not content.files or chart.revision.endswith(chart.digest)
     )
     is_later = bool(
-        acted and chart.fetched and (acted > chart.fetched if is_told else acted >= chart.fetched)
+        last_attempt
+        and chart.fetched
+        and (last_attempt > chart.fetched if is_revision_reliable else last_attempt >= chart.fetched)
     )
-    if chart.revision and not (is_later or (is_told and release.has_tried(chart))):
+    if chart.revision and not (is_later or (is_revision_reliable and release.has_tried(chart))):
         return "behind", f"it has not released the current revision of {release.chart}"
     return ("failed", f"it fails with {reason}") if release.has_failed else None

@@ -34,15 +34,15 @@ class Way:
 
 def ways(snapshot: Snapshot, ref: Ref, seen: tuple[Ref, ...] = ()) -> Iterator[Way]:
     """Yield the source chains that end at a source."""
-    inputs = [*_inputs(snapshot, ref)]
+    inputs = [*_list_upstreams(snapshot, ref)]
     if not inputs or ref.kind == "GitRepository":
         yield Way((ref,))
     for origin, step in inputs:
-        for way in ways(snapshot, origin, (*seen, ref)) if origin not in seen else ():
-            yield Way((*way.links, ref), (*way.route, *step))
+        for chain in ways(snapshot, origin, (*seen, ref)) if origin not in seen else ():
+            yield Way((*chain.links, ref), (*chain.route, *step))
 
 
-def _inputs(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[Ref, Route]]:
+def _list_upstreams(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[Ref, Route]]:
     source = Derived(snapshot.get(ref))
     if ref.kind == "GitRepository":
         for included in source.includes:
@@ -58,15 +58,15 @@ def sources(snapshot: Snapshot) -> Iterator[Source]:
     """Yield the root sources of all Kustomizations, and the GitRepositories from which charts are built."""
     for item in snapshot.of("Kustomization").values():
         kustomization = flux.Kustomization(item)
-        for way in ways(snapshot, kustomization.source):
-            applied = (entry.origin for entry in kustomization.history if len(way.links) == 1)
-            yield _source(snapshot, way.links[0], *applied)
+        for chain in ways(snapshot, kustomization.source):
+            applied = (entry.origin for entry in kustomization.history if len(chain.links) == 1)
+            yield _build_source(snapshot, chain.links[0], *applied)
     for item in snapshot.of("HelmRelease").values():
-        roots = (way.links[0] for way in ways(snapshot, flux.HelmRelease(item).chart))
-        yield from (_source(snapshot, root) for root in roots if root.kind == "GitRepository")
+        roots = (chain.links[0] for chain in ways(snapshot, flux.HelmRelease(item).chart))
+        yield from (_build_source(snapshot, root) for root in roots if root.kind == "GitRepository")
 
 
-def _source(snapshot: Snapshot, ref: Ref, *earlier: str) -> Source:
+def _build_source(snapshot: Snapshot, ref: Ref, *earlier: str) -> Source:
     source = flux.Source(snapshot.get(ref))
     commits = tuple(map(commit_of, (source.origin, *earlier)))
     address = f"{repository(source.url) or ref} {source.reference}"
@@ -77,11 +77,11 @@ class Progress:
     """Tracks a commit through the sources. The list of sources also includes Argo CD's."""
 
     def __init__(
-        self, snapshot: Snapshot, wanted: Wanted | None, change: Change, every: Sequence[Source]
+        self, snapshot: Snapshot, wanted: Wanted | None, change: Change, all_sources: Sequence[Source]
     ) -> None:
         self._snapshot, self._wanted, self._change = snapshot, wanted, change
-        self._sources = {source.name: source for source in every}
-        self._reached = [source for source in every if wanted and any(map(wanted, source.commits))]
+        self._sources = {source.name: source for source in all_sources}
+        self._reached = [source for source in all_sources if wanted and any(map(wanted, source.commits))]
 
     def standing(self, root: Ref) -> Standing:
         """Return how a root source relates to the commit."""
@@ -90,49 +90,61 @@ class Progress:
             return "foreign"
         if source in self._reached:
             return "has it"
-        place = source.address.partition(" ")[0]
-        same = [
+        url = source.address.partition(" ")[0]
+        same_repository = [
             other
             for other in self._reached
-            if other.address.partition(" ")[0] == place or not set(other.commits).isdisjoint(source.commits)
+            if other.address.partition(" ")[0] == url or not set(other.commits).isdisjoint(source.commits)
         ]
         # Shared commits identify a repository better than its URL, which differs for a mirror or a Service.
         if history and self._change.files is not None and any(map(history.resolved, source.commits[:1])):
-            same = self._reached
-        elif not same and (self._reached or self._change.files is not None):
+            same_repository = self._reached
+        elif not same_repository and (self._reached or self._change.files is not None):
             return "foreign"
         pushed = history.pushed(source.branch) if history and source.branch else ()
         is_on_its_branch = any(map(self._wanted, pushed)) or any(
             other.address == source.address or (source.branch and other.branch in {source.branch, "HEAD"})
-            for other in same
+            for other in same_repository
         )
-        return "follows" if is_on_its_branch or not same or root.kind != "GitRepository" else "elsewhere"
+        return (
+            "follows"
+            if is_on_its_branch or not same_repository or root.kind != "GitRepository"
+            else "elsewhere"
+        )
 
-    def lag(self, way: Way) -> Lag | None:
+    def lag(self, chain: Way) -> Lag | None:
         """Return where the commit is delayed in a source chain, if anywhere."""
-        root, source = way.links[0], flux.Source(self._snapshot.get(way.links[0]))
-        standing, has = self.standing(root), short(commit_of(source.origin)) or "no commit"
+        root, source = chain.links[0], flux.Source(self._snapshot.get(chain.links[0]))
+        standing, current_commit = self.standing(root), short(commit_of(source.origin)) or "no commit"
         if standing == "elsewhere":
-            return "held", f"{root} follows {source.reference}, which is at {has}"
+            return "held", f"{root} follows {source.reference}, which is at {current_commit}"
         if standing == "follows":
-            return _stopped(root, source) or ("behind", f"{root} is at {has}, and has not fetched the commit yet")
-        return next(filter(None, map(self._of_link, way.links, way.links[1:])), None)
+            return _check_stopped(root, source) or (
+                "behind",
+                f"{root} is at {current_commit}, and has not fetched the commit yet",
+            )
+        return next(filter(None, map(self._check_link, chain.links, chain.links[1:])), None)
 
-    def _of_link(self, origin: Ref, ref: Ref) -> Lag | None:
-        source, read = Derived(self._snapshot.get(ref)), flux.Source(self._snapshot.get(origin))
+    def _check_link(self, origin: Ref, ref: Ref) -> Lag | None:
+        source, upstream = Derived(self._snapshot.get(ref)), flux.Source(self._snapshot.get(origin))
         if ref.kind == "ExternalArtifact":
-            ref, acts = source.maker, Generator(self._snapshot.get(source.maker))
-            has_read = acts.has_generated(source, self._snapshot.objects)
+            ref, reconciler = source.maker, Generator(self._snapshot.get(source.maker))
+            has_read = reconciler.has_generated(source, self._snapshot.objects)
         else:
-            acts, has_read = source, read.revision in source.revisions_read
+            reconciler, has_read = source, upstream.revision in source.revisions_read
         if has_read:
             return None
-        if acts.has_failed and acts.reconciled and read.fetched and acts.reconciled >= read.fetched:
-            return "failed", f"{ref} fails with {acts.ready.get('reason')}"
-        return _stopped(ref, acts) or ("behind", f"{ref} has not read {origin} yet")
+        if (
+            reconciler.has_failed
+            and reconciler.reconciled
+            and upstream.fetched
+            and reconciler.reconciled >= upstream.fetched
+        ):
+            return "failed", f"{ref} fails with {reconciler.ready.get('reason')}"
+        return _check_stopped(ref, reconciler) or ("behind", f"{ref} has not read {origin} yet")
 
 
-def _stopped(ref: Ref, resource: flux.Resource) -> Lag | None:
+def _check_stopped(ref: Ref, resource: flux.Resource) -> Lag | None:
     if resource.is_suspended:
         return "held", f"{ref} is suspended"
     reason = resource.ready.get("reason")

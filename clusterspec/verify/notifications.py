@@ -22,35 +22,37 @@ _KINDS = {"red": apprise.NotifyType.FAILURE, "green": apprise.NotifyType.SUCCESS
 
 
 def announce(
-    inventory: Inventory, found: Verification, body: str, key: Callable[[str], Secret]
+    inventory: Inventory, verification: Verification, body: str, key: Callable[[str], Secret]
 ) -> Iterator[str]:
     """Send a notification, and keep an issue open for each new finding.
 
     A green verdict is sent only if it resolved something. ``key`` reads a secret from ``[credentials]`` by name.
     Yields an error message for each channel that fails.
     """
-    settings, title = inventory.nightly, f"{found.place}: {found.summary}"
-    if (name := settings.notifications) and (found.colour != "green" or found.mended):
-        kind = _KINDS.get(found.colour, apprise.NotifyType.WARNING)
+    settings, title = inventory.nightly, f"{verification.place}: {verification.summary}"
+    if (name := settings.notifications) and (verification.colour != "green" or verification.mended):
+        kind = _KINDS.get(verification.colour, apprise.NotifyType.WARNING)
         yield from tried("notifications", lambda: notifications.send(key(name), title, body, kind))
     if tracker := settings.issues:
         cluster = inventory.cluster.name
-        yield from tried("issues", lambda: _track(tracker, key(tracker.credential), cluster, found))
+        yield from tried(
+            "issues", lambda: _update_issues(tracker, key(tracker.credential), cluster, verification)
+        )
 
 
-def _track(tracker: Issues, token: Secret, cluster: str, found: Verification) -> None:
+def _update_issues(tracker: Issues, token: Secret, cluster: str, verification: Verification) -> None:
     def title(cause: Cause) -> str:
         return messages.inert(f"{cluster}: {cause.object}: {cause.reason}")
 
     # Without a baseline, no finding is known to be new, and there may be very many.
-    for entry in found.problems if found.compared_with else ():
+    for entry in verification.problems if verification.compared_with else ():
         if entry.cause.object:
-            body = "\n".join((found.place, *console.of_problem(entry)))
+            body = "\n".join((verification.place, *console.of_problem(entry)))
             # Use the cause as it is saved in the run, so that a later verification can close the issue.
             cause = (entry.root and entry.root.cause) or entry.cause
             issues.keep_open(
                 tracker, token, title(cause), messages.fenced(messages.fitted(body, _BODY_BYTES))
             )
-    if found.mended:
-        comment = messages.fenced(f"Resolved: {found.place}")
-        issues.close(tracker, token, [title(cause) for cause in found.mended], comment)
+    if verification.mended:
+        comment = messages.fenced(f"Resolved: {verification.place}")
+        issues.close(tracker, token, [title(cause) for cause in verification.mended], comment)

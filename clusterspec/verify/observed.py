@@ -19,8 +19,8 @@ def line(snapshot: Snapshot, scenarios: Sequence[Scenario], left_out: Sequence[N
     published = {
         name for name, host in published_hosts(snapshot).items() if host.services or not host.is_wildcard
     }
-    hosts = published & _hosts(results.get(promises.ANSWER))
-    further = [
+    hosts = published & _get_checked_hosts(results.get(promises.ANSWER))
+    other_scenarios = [
         name
         for name, result in results.items()
         if result.verdict in DECIDED
@@ -30,8 +30,8 @@ def line(snapshot: Snapshot, scenarios: Sequence[Scenario], left_out: Sequence[N
     counts = {
         "object": sum(ref.kind != "Event" for ref in snapshot.objects),
         "host": len(hosts),
-        "login": len(_hosts(results.get(promises.SIGN_IN))),
-        "scenario": len(further),
+        "login": len(_get_checked_hosts(results.get(promises.SIGN_IN))),
+        "scenario": len(other_scenarios),
     }
     missing = [gap.what for gap in left_out]
     if published - hosts:
@@ -39,24 +39,26 @@ def line(snapshot: Snapshot, scenarios: Sequence[Scenario], left_out: Sequence[N
     if promises.SIGN_IN not in results and published:
         missing.append("the --network checks")
     elif (logins := results.get(promises.SIGN_IN)) and logins.not_judged:
-        unsure = {name for gap in logins.not_judged for name in gap.names}
-        missing.append(f"some or all login checks of {text.counted(len(unsure), 'host')}")
+        unchecked_hosts = {name for gap in logins.not_judged for name in gap.names}
+        missing.append(f"some or all login checks of {text.counted(len(unchecked_hosts), 'host')}")
     if snapshot.unread:
         missing.append(f"{text.counted(len(snapshot.unread), 'kind')} of objects")
-    seen = _listed(text.counted(count, noun) for noun, count in counts.items())
-    return f"observed {seen}; left out: {_listed(missing)}" if missing else f"observed {seen}"
+    summary = _join_words(text.counted(count, noun) for noun, count in counts.items())
+    return f"observed {summary}; left out: {_join_words(missing)}" if missing else f"observed {summary}"
 
 
-def _listed(words: Iterable[str]) -> str:
+def _join_words(words: Iterable[str]) -> str:
     return text.listed([*words])
 
 
-def _hosts(result: Scenario | None) -> set[str]:
+def _get_checked_hosts(result: Scenario | None) -> set[str]:
     """Return the hosts that a scenario checked. `check` records each separately; `run` records one list."""
-    observations = [seen for step in result.steps for seen in step.observations] if result else []
-    listed = (seen.fact for seen in observations if isinstance(seen.fact, list))
+    observations = (
+        [observation for step in result.steps for observation in step.observations] if result else []
+    )
+    host_lists = (observation.fact for observation in observations if isinstance(observation.fact, list))
     return {
-        *(seen.what for seen in observations),
-        *(str(kept).partition(":")[0] for fact in listed for kept in fact),
+        *(observation.what for observation in observations),
+        *(str(entry).partition(":")[0] for fact in host_lists for entry in fact),
         *(host for cause in (result.diagnosis if result else ()) for host in cause.affects),
     }

@@ -34,15 +34,15 @@ class Poller:
     def __init__(self, api: Api, namespace: str = "") -> None:
         """Discover which of the kinds the API server serves. Raises CannotObserve."""
         self._api, self._namespace_path = api, f"/namespaces/{namespace}" if namespace else ""
-        self._kinds = list({kind.name: kind for kind in reversed([*_served(api)])}.values())
+        self._kinds = list({kind.name: kind for kind in reversed([*_discover_kinds(api)])}.values())
         self.forbidden: set[str] = set()
 
     def __call__(self) -> Snapshot:
         """List all polled kinds in parallel. Raises CannotObserve."""
-        listed = at_once(self._listed, self._kinds, most=objects.AT_ONCE)
-        return Snapshot((item for items in listed.values() for item in items), datetime.now(UTC), {})
+        items_by_kind = at_once(self._list_objects, self._kinds, most=objects.AT_ONCE)
+        return Snapshot((item for items in items_by_kind.values() for item in items), datetime.now(UTC), {})
 
-    def _listed(self, kind: objects.Kind) -> list[JsonObject]:
+    def _list_objects(self, kind: objects.Kind) -> list[JsonObject]:
         try:
             items = self._api.list(f"the {kind.plural}", f"{kind.group}{self._namespace_path}/{kind.plural}")
         except CannotObserve as error:
@@ -55,7 +55,7 @@ class Poller:
         ]
 
 
-def _served(api: Api) -> Iterator[objects.Kind]:
+def _discover_kinds(api: Api) -> Iterator[objects.Kind]:
     """Yield the served versions of the polled kinds, with the preferred version first."""
     for group, paths in objects.versions(api).items():
         for path in paths if group in _KINDS else ():

@@ -10,8 +10,8 @@ from clusterspec.changes.checkout import Checkout, GitFailed
 from clusterspec.inventory.problem import Problem
 from clusterspec.verify.consumers import Source
 
-_DIGITS = re.compile(r"[0-9a-f]{7,64}")
-_WHOLE_LENGTHS = (40, 64)
+_SHA = re.compile(r"[0-9a-f]{7,64}")
+_FULL_SHA_LENGTHS = (40, 64)
 
 
 class History(Checkout):
@@ -60,7 +60,7 @@ class Target:
     def named(cls, name: str, history: History) -> Target:
         """Return the target of ``--revision``. Raises ``Problem``."""
         commit = history.resolved(name) or name.lower()
-        if not _DIGITS.fullmatch(commit):
+        if not _SHA.fullmatch(commit):
             raise Problem(
                 f"--revision {name!r} is neither a commit SHA nor a Git ref in {history.folder}",
                 "give at least 7 digits of the SHA, or pass the checkout with --repository",
@@ -86,7 +86,7 @@ class Target:
     @property
     def is_whole(self) -> bool:
         """Whether the full SHA is known."""
-        return len(self.commit) in _WHOLE_LENGTHS
+        return len(self.commit) in _FULL_SHA_LENGTHS
 
     def is_in(self, commit: str) -> bool:
         """Whether a commit is the target or a known descendant of it."""

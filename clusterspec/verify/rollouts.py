@@ -23,12 +23,16 @@ def unfinished(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
     """
     for kind in (*KINDS, "Job", "HelmRelease"):
         for ref, item in snapshot.of(kind).items():
-            is_left_alone = "deletionTimestamp" in item["metadata"] or table(item, "spec").get("suspend")
-            if not is_left_alone and not is_scratch(snapshot, ref) and (why := _why(snapshot, ref, item)):
-                yield ref, why
+            is_inactive = "deletionTimestamp" in item["metadata"] or table(item, "spec").get("suspend")
+            if (
+                not is_inactive
+                and not is_scratch(snapshot, ref)
+                and (reason := _describe_progress(snapshot, ref, item))
+            ):
+                yield ref, reason
 
 
-def _why(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
+def _describe_progress(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
     if ref.kind == "Job":
         has_ended = any(condition(item, name).get("status") == "True" for name in ("Complete", "Failed"))
         return "" if has_ended or tables(item["metadata"].get("ownerReferences")) else "it is running"
@@ -47,10 +51,10 @@ def _why(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
 def is_of_former_pods(snapshot: Snapshot, defect: Finding) -> bool:
     """Whether a finding concerns only old pods that a rollout, such as a fix, is about to replace."""
     pods = [ref for ref in defect.related if ref.kind == "Pod"]
-    return bool(pods) and all(_is_former(snapshot, defect.object, pod) for pod in pods)
+    return bool(pods) and all(_is_outdated_pod(snapshot, defect.object, pod) for pod in pods)
 
 
-def _is_former(snapshot: Snapshot, workload: Ref, pod: Ref) -> bool:
+def _is_outdated_pod(snapshot: Snapshot, workload: Ref, pod: Ref) -> bool:
     """Whether a rollout will replace a pod. StatefulSets are excluded: they never replace an unready pod."""
     rollout = RolloutStatus(workload.kind, snapshot.get(workload))
     replica_set = snapshot.get(owner(snapshot, pod) or pod)

@@ -24,7 +24,7 @@ from clusterspec.verify.revision import History, Target
 from clusterspec.verify.watch import Look
 
 _NAMES_SHOWN = 5
-_OF_A_WEBSITE = frozenset({"Host", "Name"})
+_WEBSITE_KINDS = frozenset({"Host", "Name"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,13 +75,13 @@ class Verification(Digest):
 
     def document(self) -> dict[str, Any]:
         """Return the JSON of ``check --short``, extended with the keys that describe the change."""
-        found = brief.document(self)
-        for shown, entry in zip(found["problems"], self.problems, strict=True):
+        document = brief.document(self)
+        for problem, entry in zip(document["problems"], self.problems, strict=True):
             cause = entry.cause
-            own = {"change": cause.change, "commit": cause.commit, "revert": cause.revert}
-            shown.update((name, value) for name, value in own.items() if value)
+            change_keys = {"change": cause.change, "commit": cause.commit, "revert": cause.revert}
+            problem.update((name, value) for name, value in change_keys.items() if value)
         return {
-            **found,
+            **document,
             "revision": self.revision,
             "compared_with": self.compared_with,
             "mended": _names(self.mended),
@@ -93,12 +93,16 @@ class Verification(Digest):
 
     def remarks(self) -> Iterator[str]:
         """Yield the lines about resolved, pre-existing, unrelated and pending items."""
-        kinds = {"resolved": self.mended, "still there": self.still_there, "not caused by this change": self.unrelated}
-        yield from (f"{words}: {'; '.join(_names(causes))}" for words, causes in kinds.items() if causes)
-        words = "not applied" if self.has_settled else "not settled"
-        yield from (f"{words}: {pending}" for pending in self.pending[:_NAMES_SHOWN])
+        kinds = {
+            "resolved": self.mended,
+            "still there": self.still_there,
+            "not caused by this change": self.unrelated,
+        }
+        yield from (f"{label}: {'; '.join(_names(causes))}" for label, causes in kinds.items() if causes)
+        label = "not applied" if self.has_settled else "not settled"
+        yield from (f"{label}: {pending}" for pending in self.pending[:_NAMES_SHOWN])
         if rest := self.pending[_NAMES_SHOWN:]:
-            yield f"{words}: {len(rest):,} more"
+            yield f"{label}: {len(rest):,} more"
 
 
 def _names(causes: Sequence[Cause]) -> list[str]:
@@ -130,25 +134,32 @@ class Evidence:
 
 def decide(evidence: Evidence) -> Verification:
     """Decide the verdict after the wait for the cluster has ended."""
-    look, target, failed_command = evidence.look, evidence.target, evidence.failed_command
-    found = compare(look.comparison, evidence.digests, evidence.scenarios, look.pending)
-    attribution = Attribution(look.comparison, evidence.history, evidence.scenarios, evidence.starts)
-    new = _one_for_each_change(map(attribution.of, found.problems))
-    outcome = applied.outcome(look)
-    pending = (*(f"{name}: {why}" for name, why in look.pending.items()), *(() if new else outcome.unapplied))
-    is_open = pending or not look.is_final
+    observation, target, failed_command = evidence.look, evidence.target, evidence.failed_command
+    verification = compare(observation.comparison, evidence.digests, evidence.scenarios, observation.pending)
+    attribution = Attribution(observation.comparison, evidence.history, evidence.scenarios, evidence.starts)
+    new_problems = _merge_by_change(map(attribution.of, verification.problems))
+    outcome = applied.outcome(observation)
+    pending = (
+        *(f"{name}: {reason}" for name, reason in observation.pending.items()),
+        *(() if new_problems else outcome.unapplied),
+    )
+    is_unsettled = pending or not observation.is_final
     return replace(
-        found,
-        place=f"{found.place}, at {short(target.commit)}" if target else found.place,
-        colour="red" if new or failed_command else "unknown" if is_open else found.colour,
-        problems=new,
-        flaws=(*found.flaws, *([failed_command] if new and failed_command else ())),
-        gaps=_one_for_each_reason((*evidence.left_out, *found.gaps, *outcome.gaps)),
+        verification,
+        place=f"{verification.place}, at {short(target.commit)}" if target else verification.place,
+        colour="red"
+        if new_problems or failed_command
+        else "unknown"
+        if is_unsettled
+        else verification.colour,
+        problems=new_problems,
+        flaws=(*verification.flaws, *([failed_command] if new_problems and failed_command else ())),
+        gaps=_deduplicate_gaps((*evidence.left_out, *verification.gaps, *outcome.gaps)),
         revision=target.commit if target else "",
         pending=pending,
         failed_command=failed_command,
-        observed=observed.line(look.snapshot, evidence.scenarios, evidence.left_out),
-        has_settled=not look.pending,
+        observed=observed.line(observation.snapshot, evidence.scenarios, evidence.left_out),
+        has_settled=not observation.pending,
     )
 
 
@@ -159,55 +170,61 @@ def compare(
     moving: Collection[str] = (),
 ) -> Verification:
     """Compare these runs' findings with the baseline. ``moving`` lists the objects still in progress."""
-    entries = _once(entry for found in digests for entry in found.problems if not entry.cause.accepted)
-    aged = [(entry, _age(comparison, entry)) for entry in entries]
+    entries = _deduplicate_entries(
+        entry for digest in digests for entry in digest.problems if not entry.cause.accepted
+    )
+    aged = [(entry, _classify_age(comparison, entry)) for entry in entries]
     fresh = [entry for entry, age in aged if age == "new"]
-    new = tuple(entry for entry in fresh if comparison.would_have_shown(entry.cause, entry.scenarios))
-    unobserved = [entry for found in digests for entry in found.unobserved]
+    new_problems = tuple(
+        entry for entry in fresh if comparison.would_have_shown(entry.cause, entry.scenarios)
+    )
+    unobserved = [entry for digest in digests for entry in digest.unobserved]
     undecided = (
         *(entry for entry in unobserved if _was_decided(comparison, entry)),
-        *(entry for entry in fresh if entry not in new),
-        *_no_longer_decided(comparison, scenarios, unobserved),
+        *(entry for entry in fresh if entry not in new_problems),
+        *_find_lost_results(comparison, scenarios, unobserved),
     )
     old_flaws = comparison.repeated.run_reasons if comparison.repeated else ()
     flaws = tuple(
-        flaw for found in digests for flaw in found.flaws if not found.problems and flaw not in old_flaws
+        flaw for digest in digests for flaw in digest.flaws if not digest.problems and flaw not in old_flaws
     )
-    warnings = _once(entry for found in digests for entry in found.warnings)
+    warnings = _deduplicate_entries(entry for digest in digests for entry in digest.warnings)
     gaps = (
-        *(gap for found in digests for gap in found.gaps),
-        *(_never_decided(entry) for entry in unobserved if entry not in undecided),
+        *(gap for digest in digests for gap in digest.gaps),
+        *(_convert_to_gap(entry) for entry in unobserved if entry not in undecided),
     )
-    own: dict[str, Any] = {member.name: getattr(digests[0], member.name) for member in fields(Digest)}
+    digest_fields: dict[str, Any] = {
+        member.name: getattr(digests[0], member.name) for member in fields(Digest)
+    }
     return replace(
-        Verification(**own),
-        colour="red" if new else "unknown" if undecided or flaws else "green",
-        problems=new,
+        Verification(**digest_fields),
+        colour="red" if new_problems else "unknown" if undecided or flaws else "green",
+        problems=new_problems,
         unobserved=undecided,
         flaws=flaws,
-        warnings=tuple(entry for entry in warnings if _age(comparison, entry) == "new"),
-        gaps=_one_for_each_reason(gaps),
+        warnings=tuple(entry for entry in warnings if _classify_age(comparison, entry) == "new"),
+        gaps=_deduplicate_gaps(gaps),
         unsupported=(),
         accepted=(),
-        passes=_basis(comparison),
+        passes=_describe_baseline(comparison),
         compared_with=comparison.earlier.run.id if comparison.earlier else "",
-        mended=tuple(_mended(comparison, scenarios, moving)),
+        mended=tuple(_find_resolved(comparison, scenarios, moving)),
         still_there=tuple(entry.cause for entry, age in aged if age == "still there"),
         unrelated=tuple(entry.cause for entry, age in aged if age == "older"),
     )
 
 
-def _one_for_each_change(problems: Iterable[Entry]) -> tuple[Entry, ...]:
+def _merge_by_change(problems: Iterable[Entry]) -> tuple[Entry, ...]:
     """Merge websites that fail for the same reason after the same change, if no object is at fault."""
     groups: dict[object, list[Entry]] = {}
     for number, entry in enumerate(problems):
         cause = entry.cause
-        is_of_a_website = cause.change and cause.affects and Ref.read(cause.object).kind in _OF_A_WEBSITE
+        is_of_a_website = cause.change and cause.affects and Ref.read(cause.object).kind in _WEBSITE_KINDS
         groups.setdefault((cause.reason, cause.change) if is_of_a_website else number, []).append(entry)
-    return tuple(map(_merged, groups.values()))
+    return tuple(map(_merge_entries, groups.values()))
 
 
-def _merged(entries: Sequence[Entry]) -> Entry:
+def _merge_entries(entries: Sequence[Entry]) -> Entry:
     first, *others = entries
     if not others:
         return first
@@ -220,11 +237,11 @@ def _merged(entries: Sequence[Entry]) -> Entry:
     return replace(first, cause=cause, scenarios=scenarios)
 
 
-def _one_for_each_reason(gaps: Iterable[NotJudged]) -> tuple[NotJudged, ...]:
+def _deduplicate_gaps(gaps: Iterable[NotJudged]) -> tuple[NotJudged, ...]:
     return tuple({gap.why: gap for gap in gaps}.values())
 
 
-def _no_longer_decided(
+def _find_lost_results(
     comparison: Comparison, scenarios: Sequence[Scenario], unobserved: Sequence[Entry]
 ) -> Iterator[Entry]:
     """Report scenarios that passed before but were skipped or unsupported now, and so prove nothing."""
@@ -234,14 +251,14 @@ def _no_longer_decided(
         yield Entry(Cause("", "", "The scenario passed before the change, but has no result after it."), lost)
 
 
-def _once(entries: Iterable[Entry]) -> list[Entry]:
-    found: dict[object, Entry] = {}
+def _deduplicate_entries(entries: Iterable[Entry]) -> list[Entry]:
+    unique: dict[object, Entry] = {}
     for entry in entries:
-        found.setdefault(identity(entry.cause) if entry.cause.object else entry.scenarios, entry)
-    return list(found.values())
+        unique.setdefault(identity(entry.cause) if entry.cause.object else entry.scenarios, entry)
+    return list(unique.values())
 
 
-def _age(comparison: Comparison, entry: Entry) -> Age:
+def _classify_age(comparison: Comparison, entry: Entry) -> Age:
     if not comparison.must_pass.keys().isdisjoint(entry.scenarios):
         return "new"
     if (
@@ -251,10 +268,10 @@ def _age(comparison: Comparison, entry: Entry) -> Age:
     ):
         ages = {comparison.age(scenario, entry.cause) for scenario in entry.scenarios or ("",)}
         return "still there" if "still there" in ages else "new" if "new" in ages else "older"
-    return _age_by_verdicts(comparison, entry)
+    return _classify_by_verdicts(comparison, entry)
 
 
-def _age_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
+def _classify_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
     """Classify a failure without a confirmed cause by comparing scenario verdicts."""
     if comparison.earlier is None or (entry.cause.object and not entry.scenarios):
         return comparison.age("", entry.cause)
@@ -264,15 +281,17 @@ def _age_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
     results = [comparison.earlier.last_result(scenario, entry.cause.affects) for scenario in entry.scenarios]
     failures = [result for result in results if result and result.verdict is Verdict.FAIL]
     if len(failures) < len(results) or any(
-        comparison.earlier.is_outdated(one, entry.cause) for one in failures
+        comparison.earlier.is_outdated(failure, entry.cause) for failure in failures
     ):
         return "new"
     if not entry.cause.object:
         return "still there"
     # If the steps blamed other objects before, an additional object now fails. Otherwise the same failure was traced
     # differently.
-    then = [cause for result in failures for cause in result.diagnosis]
-    is_further = then and all(cause.blamed and cause.object != entry.cause.object for cause in then)
+    earlier_causes = [cause for result in failures for cause in result.diagnosis]
+    is_further = earlier_causes and all(
+        cause.blamed and cause.object != entry.cause.object for cause in earlier_causes
+    )
     return "new" if entry.cause.blamed and is_further else "older"
 
 
@@ -286,14 +305,14 @@ def _was_decided(comparison: Comparison, entry: Entry) -> bool:
     )
 
 
-def _never_decided(entry: Entry) -> NotJudged:
+def _convert_to_gap(entry: Entry) -> NotJudged:
     count = len(entry.scenarios)
     return NotJudged(
         count, text.counted(count, "scenario"), text.first_line(entry.cause.statement), entry.scenarios
     )
 
 
-def _mended(
+def _find_resolved(
     comparison: Comparison, scenarios: Sequence[Scenario], moving: Collection[str]
 ) -> Iterator[Cause]:
     """Yield the earlier findings whose objects have settled and no longer have a finding."""
@@ -301,7 +320,7 @@ def _mended(
         return
     failing = {identity(cause)[0] for result in scenarios for cause in (*result.diagnosis, *result.accepted)}
     doubtful = {identity(cause) for result in scenarios for cause in result.warnings}
-    gone: dict[object, Cause] = {}
+    resolved: dict[object, Cause] = {}
     for result in scenarios:
         last = (
             comparison.earlier.last_result(result.id)
@@ -311,11 +330,11 @@ def _mended(
         for cause in last.diagnosis if last else ():
             is_gone = cause.reason != CHANGED and identity(cause)[0] not in {*failing, *moving}
             if is_gone and identity(cause) not in doubtful and has_asked(result, cause.affects):
-                gone.setdefault(identity(cause), cause)
-    yield from gone.values()
+                resolved.setdefault(identity(cause), cause)
+    yield from resolved.values()
 
 
-def _basis(comparison: Comparison) -> str:
+def _describe_baseline(comparison: Comparison) -> str:
     if comparison.earlier is None:
         return "there is no run from before the change, so all problems are reported"
     compared = f"compared with the run of {text.shown_time(comparison.earlier.run.started)}"

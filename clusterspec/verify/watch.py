@@ -33,7 +33,7 @@ from clusterspec.verify.revision import History, Target
 
 HOLD_SECONDS = 5.0
 """The quiet period before a verdict. Controllers need a moment to restart pods after a config change."""
-_LOOK_SECONDS = 10.0
+_SNAPSHOT_INTERVAL_SECONDS = 10.0
 """The minimum interval between full snapshots while a sync or rollout is in progress."""
 _RETRY_SECONDS = 20.0
 """How long a new failure may recover. The kubelet restarts a container twice more in this time."""
@@ -41,7 +41,7 @@ _LASTING_SECONDS = 60.0
 _RESTART_SECONDS = 30.0
 _LONGEST_GRACE_SECONDS = 300.0
 """Rules with a longer grace period concern schedules rather than startup, and are not waited for."""
-_MOVING = frozenset({"under way", "waiting", "syncing"})
+_IN_PROGRESS_STAGES = frozenset({"under way", "waiting", "syncing"})
 _APPLIERS = frozenset({"Kustomization", *argocd.KINDS})
 
 Pending = Mapping[str, str]
@@ -83,11 +83,15 @@ class _State:
     is_final: bool = False
 
     def __str__(self) -> str:
-        shown = [f"{name}: {why}" for name, why in self.pending.items()]
-        more = f" (and {len(shown) - 1} more)" if len(shown) > 1 else ""
+        reasons = [f"{name}: {reason}" for name, reason in self.pending.items()]
+        more = f" (and {len(reasons) - 1} more)" if len(reasons) > 1 else ""
         if self.is_final:
             return "finished waiting"
-        return f"{shown[0]}{more}" if shown else "nothing is in progress; confirming that the cluster is stable"
+        return (
+            f"{reasons[0]}{more}"
+            if reasons
+            else "nothing is in progress; confirming that the cluster is stable"
+        )
 
 
 class Watch:
@@ -144,161 +148,181 @@ class Watch:
             )
         if self._look and self._look.is_final:
             return self._look
-        return self._looked(self._unfetched(self._cluster.poll()))
+        return self._take_observation(self._find_unfetched_sources(self._cluster.poll()))
 
     def _observe(self) -> _State:
-        polled, look = self._cluster.poll(), self._look
+        polled, observation = self._cluster.poll(), self._look
         if self._change.asked is None:
-            self._begin(polled)
-        if unfetched := self._unfetched(polled):
+            self._initialize_change(polled)
+        if unfetched := self._find_unfetched_sources(polled):
             self._look = None
             return _State(unfetched)
         now = self._clock.now()
         self._fetched_at = now if self._fetched_at is None else self._fetched_at
-        moving = self._moving(polled, look.stuck if look else ())
+        moving = self._find_in_progress(polled, observation.stuck if observation else ())
         self._moved_at.update(dict.fromkeys(moving, now))
         if (progress := self._progress_of(polled)) != self._progress:
             self._progress, self._quiet_since = progress, now
         is_quiet = now - self._quiet_since >= HOLD_SECONDS
-        age = now - (self._observed_at if look else self._fetched_at)
-        was_final = bool(look and look.is_final)
+        age = now - (self._observed_at if observation else self._fetched_at)
+        was_final = bool(observation and observation.is_final)
         # Reading all objects is the slow part, so it is put off until its result can be the verdict.
         is_due = age >= HOLD_SECONDS and (was_final or (is_quiet and not moving))
-        if not is_due and age < _LOOK_SECONDS + (0 if moving else HOLD_SECONDS):
-            return _State(moving or (look.pending if look else {}))
-        self._look = look = self._looked({})
+        if not is_due and age < _SNAPSHOT_INTERVAL_SECONDS + (0 if moving else HOLD_SECONDS):
+            return _State(moving or (observation.pending if observation else {}))
+        self._look = observation = self._take_observation({})
         self._observed_at = self._clock.now()
         # A large cluster is never quiet; there, two consecutive snapshots must agree.
-        return _State(look.pending, look.is_final and (is_quiet or was_final))
+        return _State(observation.pending, observation.is_final and (is_quiet or was_final))
 
     def _progress_of(self, polled: Snapshot) -> object:
         """Return a value that changes whenever a delivery or a workload does."""
-        return self._moving(polled, ()), {
+        return self._find_in_progress(polled, ()), {
             ref: (item["metadata"].get("generation"), RolloutStatus(ref.kind, item).ready)
             for ref, item in polled.objects.items()
         }
 
-    def _begin(self, polled: Snapshot) -> None:
+    def _initialize_change(self, polled: Snapshot) -> None:
         """Start the change at the sources' current commits, until the baseline run is known."""
         if self._target:
             fetched = (commit for source in delivery.sources(polled) for commit in source.commits[:1])
             self._change = Change.up_to(self._target.commit, self._target.history, fetched)
         self._change.asked = polled.taken
 
-    def _learn(self, snapshot: Snapshot, comparison: Comparison) -> None:
+    def _update_change(self, snapshot: Snapshot, comparison: Comparison) -> None:
         """Extend the change back to the baseline run. Without a target, end it at the newly fetched commit."""
-        first, revisions_before = self._change, comparison.before.revisions if comparison.before else ()
-        tried = {commit_of(found.attempted) for found in revisions_before} - {""}
-        if tried and self._history and not self._target:
-            self._target = Target.fetched(delivery.sources(snapshot), self._history, tried)
-        if tried and self._target and (first.comparison is None or not first.commit):
-            self._change = Change.up_to(self._target.commit, self._target.history, tried)
-        self._change.comparison, self._change.asked = comparison, first.asked
+        previous_change, revisions_before = (
+            self._change,
+            comparison.before.revisions if comparison.before else (),
+        )
+        attempted = {commit_of(revision.attempted) for revision in revisions_before} - {""}
+        if attempted and self._history and not self._target:
+            self._target = Target.fetched(delivery.sources(snapshot), self._history, attempted)
+        if attempted and self._target and (previous_change.comparison is None or not previous_change.commit):
+            self._change = Change.up_to(self._target.commit, self._target.history, attempted)
+        self._change.comparison, self._change.asked = comparison, previous_change.asked
 
-    def _unfetched(self, polled: Snapshot) -> Pending:
+    def _find_unfetched_sources(self, polled: Snapshot) -> Pending:
         """Return the sources to wait for until one has the commit. Slower sources then delay their consumers."""
         sources, target = delivery.sources(polled), self._target
-        if target is None or any(one.has_failed or any(map(target.is_in, one.commits)) for one in sources):
+        if target is None or any(
+            candidate.has_failed or any(map(target.is_in, candidate.commits)) for candidate in sources
+        ):
             return {}
-        own = [one for one in sources if one.commits and target.history.resolved(one.commits[0])]
+        known_sources = [
+            candidate
+            for candidate in sources
+            if candidate.commits and target.history.resolved(candidate.commits[0])
+        ]
         return {
             source.name: f"it is at {source.revision}, and has not fetched {delivery.short(target.commit)} yet"
-            for source in own or sources
+            for source in known_sources or sources
             if not source.is_suspended
         }
 
-    def _deliveries(self, snapshot: Snapshot, stuck: Collection[Ref]) -> list[Delivery]:
-        found = delivery.deliveries(
+    def _list_deliveries(self, snapshot: Snapshot, stuck: Collection[Ref]) -> list[Delivery]:
+        states = delivery.deliveries(
             snapshot, self._target.is_in if self._target else None, stuck, self._change
         )
-        end = snapshot.taken + timedelta(seconds=self._deadline - self._clock.now())
+        deadline = snapshot.taken + timedelta(seconds=self._deadline - self._clock.now())
         return [
             replace(
-                one, stage="held", why=f"{one.why}; it reconciles again at {text.shown_time(one.due.isoformat())}"
+                state,
+                stage="held",
+                why=f"{state.why}; it reconciles again at {text.shown_time(state.due.isoformat())}",
             )
-            if one.stage == "behind" and one.due and one.due > end
-            else one
-            for one in found
+            if state.stage == "behind" and state.due and state.due > deadline
+            else state
+            for state in states
         ]
 
-    def _moving(
+    def _find_in_progress(
         self, snapshot: Snapshot, stuck: Collection[Ref], *, is_fetched: bool = True
     ) -> dict[str, str]:
         return {
             **{
-                str(found.object): found.why
-                for found in self._deliveries(snapshot, stuck)
-                if (found.stage in _MOVING and (found.stage != "syncing" or found.object not in stuck))
-                or (found.stage == "behind" and found.may_be_concerned and is_fetched)
+                str(state.object): state.why
+                for state in self._list_deliveries(snapshot, stuck)
+                if (
+                    state.stage in _IN_PROGRESS_STAGES
+                    and (state.stage != "syncing" or state.object not in stuck)
+                )
+                or (state.stage == "behind" and state.may_be_concerned and is_fetched)
             },
-            **{str(ref): why for ref, why in rollouts.unfinished(snapshot) if ref not in stuck},
+            **{str(ref): reason for ref, reason in rollouts.unfinished(snapshot) if ref not in stuck},
         }
 
-    def _looked(self, unfetched: Pending) -> Look:
+    def _take_observation(self, unfetched: Pending) -> Look:
         snapshot, fingerprint = self._cluster.take()
         comparison = self._compare(snapshot, fingerprint)
-        self._learn(snapshot, comparison)
+        self._update_change(snapshot, comparison)
         scenarios = verdicts.scenarios(snapshot, self._accepted, datetime.now(UTC).date())
-        stuck = _stuck(snapshot)
-        starting = ((ref, why) for ref, why in _starting(snapshot) if ref not in stuck)
+        stuck = _find_stuck(snapshot)
+        starting = ((ref, reason) for ref, reason in _find_starting(snapshot) if ref not in stuck)
         pending = {
             **unfetched,
-            **{str(ref): why for ref, why in starting if self._any_start or comparison.touches(ref)},
-            **self._moving(snapshot, stuck, is_fetched=not unfetched),
+            **{str(ref): reason for ref, reason in starting if self._any_start or comparison.touches(ref)},
+            **self._find_in_progress(snapshot, stuck, is_fetched=not unfetched),
         }
         self._moved_at.update(dict.fromkeys(pending, self._clock.now()))
-        pending |= self._unlisted(snapshot, comparison)
-        deliveries = self._deliveries(snapshot, stuck)
-        look = Look(snapshot, comparison, scenarios, pending, stuck, tuple(deliveries), change=self._change)
+        pending |= self._find_unlisted_kinds(snapshot, comparison)
+        deliveries = self._list_deliveries(snapshot, stuck)
+        observation = Look(
+            snapshot, comparison, scenarios, pending, stuck, tuple(deliveries), change=self._change
+        )
         problems = [cause for cause in comparison.new(scenarios) if cause.object not in pending]
         # Wait for all syncs first, because a later Kustomization may create a missing object.
-        is_delivered = not unfetched and all(str(found.object) not in pending for found in deliveries)
+        is_delivered = not unfetched and all(str(state.object) not in pending for state in deliveries)
         if is_delivered and any(_is_permanent(snapshot, cause) for cause in problems):
-            return replace(look, is_final=True)
+            return replace(observation, is_final=True)
         retried = {
             cause.object: "it has failed, and is being retried"
             for cause in problems
-            if self._may_mend(look, cause)
+            if self._may_recover(observation, cause)
         }
-        return replace(look, pending={**pending, **retried}, is_final=not (pending or retried))
+        return replace(observation, pending={**pending, **retried}, is_final=not (pending or retried))
 
-    def _unlisted(self, snapshot: Snapshot, comparison: Comparison) -> Pending:
+    def _find_unlisted_kinds(self, snapshot: Snapshot, comparison: Comparison) -> Pending:
         """Return the kinds to list again, because a restarting API server makes some list requests fail."""
         now, listed_before = self._clock.now(), comparison.before.complete if comparison.before else {}
         return {
-            f"the kind {kind}": f"it could not be listed: {why}"
-            for kind, why in snapshot.unread.items()
+            f"the kind {kind}": f"it could not be listed: {reason}"
+            for kind, reason in snapshot.unread.items()
             if kind in listed_before and now - self._failed_at.setdefault(kind, now) < _RETRY_SECONDS
         }
 
-    def _may_mend(self, look: Look, cause: Cause) -> bool:
+    def _may_recover(self, observation: Look, cause: Cause) -> bool:
         """Whether a failure may still recover. After waiting for a dependency, back-off can last as long again."""
-        now, own = self._clock.now(), {cause.object, *cause.effects}
-        others_ended = max((at for name, at in self._moved_at.items() if name not in own), default=None)
+        now, own_objects = self._clock.now(), {cause.object, *cause.effects}
+        others_ended = max(
+            (at for name, at in self._moved_at.items() if name not in own_objects), default=None
+        )
         if others_ended is not None and now < 2 * others_ended - (self._fetched_at or others_ended):
             return True
-        seen = now - self._failed_at.setdefault(cause.object, now)
-        lasted = look.snapshot.age(cause.since) if text.moment(cause.since) else 0
-        return seen < _RETRY_SECONDS and lasted < _LASTING_SECONDS
+        observed_seconds = now - self._failed_at.setdefault(cause.object, now)
+        lasted = observation.snapshot.age(cause.since) if text.moment(cause.since) else 0
+        return observed_seconds < _RETRY_SECONDS and lasted < _LASTING_SECONDS
 
 
-def _stuck(snapshot: Snapshot) -> frozenset[Ref]:
+def _find_stuck(snapshot: Snapshot) -> frozenset[Ref]:
     """Return the objects that failed with their current spec, and the releases that wait for them."""
     failed = {finding.object for finding in walk.findings(snapshot) if _ends_a_rollout(snapshot, finding)}
     appliers = revisions.appliers(snapshot)
     releases = {appliers[ref] for ref in failed if ref in appliers}
     # Only a Kustomization's or an Application's own stage says whether it has failed at this revision.
-    own = {ref for ref in failed if ref.kind not in _APPLIERS}
-    return frozenset({*own, *releases, *(appliers[ref] for ref in releases if ref in appliers)})
+    failed_objects = {ref for ref in failed if ref.kind not in _APPLIERS}
+    return frozenset({*failed_objects, *releases, *(appliers[ref] for ref in releases if ref in appliers)})
 
 
 def _ends_a_rollout(snapshot: Snapshot, finding: Finding) -> bool:
     is_failure = finding.level == "problem" and not (finding.aside or finding.suspect)
-    of_itself = finding.check in {"workloads", "jobs", "conditions"} and finding.object.kind not in _APPLIERS
-    return is_failure and of_itself and not rollouts.is_of_former_pods(snapshot, finding)
+    is_own_failure = (
+        finding.check in {"workloads", "jobs", "conditions"} and finding.object.kind not in _APPLIERS
+    )
+    return is_failure and is_own_failure and not rollouts.is_of_former_pods(snapshot, finding)
 
 
-def _starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
+def _find_starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
     """Yield unready objects within their grace period, and workloads whose containers just restarted."""
     for finding in walk.within_grace(snapshot):
         is_brief = finding.rule is None or finding.rule.grace <= _LONGEST_GRACE_SECONDS
@@ -318,7 +342,9 @@ def _starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
 
 def _is_permanent(snapshot: Snapshot, cause: Cause) -> bool:
     rule = findings_catalogue.rule_of(cause.reason)
-    own = snapshot.derived(analysis.by_object).get(Ref.read(cause.object), ())
+    object_findings = snapshot.derived(analysis.by_object).get(Ref.read(cause.object), ())
     # A finding about a condition has the controller's own reason, which no rule is named after.
-    same = (finding for finding in own if finding.rule is rule or finding.reason == cause.reason)
-    return any(finding.permanent or analysis.settled(finding) for finding in same)
+    matching = (
+        finding for finding in object_findings if finding.rule is rule or finding.reason == cause.reason
+    )
+    return any(finding.permanent or analysis.settled(finding) for finding in matching)

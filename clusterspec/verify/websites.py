@@ -13,47 +13,47 @@ from clusterspec.verify.watch import Look
 
 _OF_A_ROLLOUT = Timeouts(within=10, every=3)
 """A proxy learns of new pods a moment after they are ready."""
-_OF_A_NEW_HOST = Timeouts(within=180, every=10)
+_NEW_HOST_TIMEOUTS = Timeouts(within=180, every=10)
 """A DNS controller publishes a new hostname within a minute, and resolvers cache its earlier absence."""
 
 
 def settled(
-    look: Look, ask: Callable[[], Iterable[Scenario]], progress: Progress = SILENT
+    observation: Look, check_websites: Callable[[], Iterable[Scenario]], progress: Progress = SILENT
 ) -> tuple[Scenario, ...]:
     """Repeat the website checks until new failures clear or time runs out. Return the last results."""
-    comparison, asked = look.comparison, [tuple(ask())]
+    comparison, attempts = observation.comparison, [tuple(check_websites())]
     # Do not retry if the cluster's objects already show a new problem.
-    if comparison.earlier is None or any(comparison.new(look.scenarios)):
-        return asked[-1]
-    new_hosts = _new_hosts(comparison)
+    if comparison.earlier is None or any(comparison.new(observation.scenarios)):
+        return attempts[-1]
+    new_hosts = _find_new_hosts(comparison)
 
-    def is_of_a_new_host(cause: Cause) -> bool:
+    def affects_only_new_hosts(cause: Cause) -> bool:
         return bool(cause.affects) and new_hosts.issuperset(cause.affects)
 
     def wait(timeouts: Timeouts, is_over: Callable[[list[Cause]], bool]) -> None:
-        def again() -> str:
-            asked.append(tuple(ask()))
+        def retry() -> str:
+            attempts.append(tuple(check_websites()))
             return next(
-                (cause.statement for cause in comparison.new(asked[-1])), "no website has a new failure"
+                (cause.statement for cause in comparison.new(attempts[-1])), "no website has a new failure"
             )
 
         with suppress(NeverHappened):
-            if not is_over([*comparison.new(asked[-1])]):
+            if not is_over([*comparison.new(attempts[-1])]):
                 eventually(
-                    again,
-                    lambda _: is_over([*comparison.new(asked[-1])]),
+                    retry,
+                    lambda _: is_over([*comparison.new(attempts[-1])]),
                     expected="the websites answer",
                     timeouts=timeouts,
                     progress=progress,
                 )
 
-    wait(_OF_A_ROLLOUT, lambda causes: all(map(is_of_a_new_host, causes)))
-    if all(map(is_of_a_new_host, comparison.new(asked[-1]))):
-        wait(_OF_A_NEW_HOST, lambda causes: not causes)
-    return asked[-1]
+    wait(_OF_A_ROLLOUT, lambda causes: all(map(affects_only_new_hosts, causes)))
+    if all(map(affects_only_new_hosts, comparison.new(attempts[-1]))):
+        wait(_NEW_HOST_TIMEOUTS, lambda causes: not causes)
+    return attempts[-1]
 
 
-def _new_hosts(comparison: Comparison) -> set[str]:
+def _find_new_hosts(comparison: Comparison) -> set[str]:
     if comparison.before is None:
         return set()
     known = {host for state in comparison.before.objects.values() for host in state.hosts}
