@@ -1,4 +1,4 @@
-"""Waits until a cluster has settled after a change, or until the change cannot succeed."""
+"""Waits until the cluster has settled after a change, or until the change cannot succeed."""
 
 from __future__ import annotations
 
@@ -115,7 +115,7 @@ class Watch:
     ) -> None:
         self._cluster, self._target, self._compare, self._accepted = cluster, target, compare, accepted
         self._any_start, self._clock = any_start, clock
-        self._look: Look | None = None
+        self._observation: Look | None = None
         self._history, self._change, self._deadline = history, Change(), 0.0
         self._observed_at = 0.0
         self._progress: object = None
@@ -146,16 +146,16 @@ class Watch:
                 clock=self._clock,
                 progress=progress,
             )
-        if self._look and self._look.is_final:
-            return self._look
+        if self._observation and self._observation.is_final:
+            return self._observation
         return self._take_observation(self._find_unfetched_sources(self._cluster.poll()))
 
     def _observe(self) -> _State:
-        polled, observation = self._cluster.poll(), self._look
+        polled, observation = self._cluster.poll(), self._observation
         if self._change.asked is None:
             self._initialize_change(polled)
         if unfetched := self._find_unfetched_sources(polled):
-            self._look = None
+            self._observation = None
             return _State(unfetched)
         now = self._clock.now()
         self._fetched_at = now if self._fetched_at is None else self._fetched_at
@@ -170,7 +170,7 @@ class Watch:
         is_due = age >= HOLD_SECONDS and (was_final or (is_quiet and not moving))
         if not is_due and age < _SNAPSHOT_INTERVAL_SECONDS + (0 if moving else HOLD_SECONDS):
             return _State(moving or (observation.pending if observation else {}))
-        self._look = observation = self._take_observation({})
+        self._observation = observation = self._take_observation({})
         self._observed_at = self._clock.now()
         # A large cluster is never quiet; there, two consecutive snapshots must agree.
         return _State(observation.pending, observation.is_final and (is_quiet or was_final))
