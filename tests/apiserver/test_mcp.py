@@ -205,7 +205,7 @@ def test_a_cancelled_call_leaves_no_process_and_no_run(session):
     ("option", "said"),
     [
         ("--context=absent", 'has no context "absent"'),
-        ("--repository=absent", "is no folder"),
+        ("--repository=absent", "is not a folder"),
         ("--accepted=absent", "absent"),
     ],
 )

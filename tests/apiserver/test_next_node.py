@@ -37,7 +37,7 @@ def test_it_waits_for_the_node_before(cluster, capsys):
     returning.start()
     assert cli.main(["next-node", "--wait", "2m", *access]) == 0
     returning.join()
-    assert "loopback: safe to take the next node" in capsys.readouterr().out
+    assert "loopback: safe to drain the next node" in capsys.readouterr().out
 
 
 def test_without_rights_it_is_not_safe(cluster):

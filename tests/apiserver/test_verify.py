@@ -79,7 +79,7 @@ def test_a_new_problem_stays_red_until_something_changes_and_is_then_mended(veri
 def test_without_an_earlier_run_it_says_so_and_judges_everything(verify):
     answer = verify()
     assert (answer["verdict"], answer["problems"][0]["object"]) == ("red", "Deployment shop/legacy")
-    assert answer["passes"] == "there is no run from before the change, so everything was judged"
+    assert answer["passes"] == "there is no run from before the change, so all problems are reported"
 
 
 def test_a_rollout_that_has_not_ended_is_unknown(verify, server):
@@ -144,11 +144,11 @@ def test_a_command_that_fails_is_red(verify):
     ("options", "error"),
     [
         (["--", "no-such-program"], "there is no program no-such-program"),
-        (["--revision=abcdef12"], "--revision needs a Kustomization of Flux or an Application of Argo CD"),
+        (["--revision=abcdef12"], "--revision needs a Flux Kustomization or an Argo CD Application"),
         (["--revision=main"], "--revision 'main' is no commit"),
         (["--commit-status"], "--commit-status needs the commit"),
         (["--notify"], "--notify needs an inventory"),
-        (["--repository=absent"], "--repository absent is no folder"),
+        (["--repository=absent"], "--repository absent is not a folder"),
     ],
 )
 def test_a_wrong_call_is_refused_before_anything_is_saved(options, error, verify, tmp_path):
@@ -177,7 +177,7 @@ def test_the_workflow_has_options_that_exist_and_passes_its_kubeconfig_by_a_pipe
         done = subprocess.run(
             ["bash", "-ec", script], env=environment, capture_output=True, text=True, check=False
         )
-    assert "there is none to be seen" in done.stderr, "it has reached the cluster, which has no Flux"
+    assert "but none was found" in done.stderr, "it has reached the cluster, which has no Flux"
     path = f"/api/v1/repos/ops/cluster/statuses/{'a' * 40}"
     assert statuses == [(path, "pending"), (path, "error")]
 

@@ -172,7 +172,7 @@ def test_a_rejected_login_is_laid_on_the_side_and_the_commit_that_have_changed(h
         "LoginRejected",
         commit,
     )
-    assert problem["next"].startswith("Correct or revert the change of ConfigMap shop/wiki.")
+    assert problem["next"].startswith("Correct or revert the change to ConfigMap shop/wiki.")
 
 
 def test_what_breaks_a_website_from_off_its_path_gets_its_commit(home):
@@ -213,4 +213,4 @@ def test_with_an_inventory_the_first_new_problem_ends_the_run(home):
     assert (answer["verdict"], answer["problems"][0]["commit"]) == ("red", commit)
     assert "a new problem: " in answer["progress"]
     assert answer["undecided"] == []
-    assert "a new problem has ended the run" in answer["not_judged"][0]
+    assert "the run stopped at a new problem" in answer["not_judged"][0]

@@ -16,7 +16,7 @@ def test_a_green_night_has_noticed_the_planted_fault(tmp_path: Path) -> None:
     done = nights.night(tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
     assert done.stdout.splitlines()[-4:][0] == "core is green"
-    assert done.stdout.endswith("planted fault: kettle_cold\n")
+    assert done.stdout.endswith("injected fault: kettle_cold\n")
     assert not (tmp_path / "cold").exists(), "the fault is mended"
     assert (tmp_path / "destroyed").exists(), "the lab is removed"
     results = json.loads((tmp_path / "reports/out/results.json").read_text())
@@ -60,7 +60,7 @@ def test_a_suite_that_does_not_notice_it_is_blind(tmp_path: Path) -> None:
     done = nights.night(tmp_path)
     assert done.returncode == 2, done.stdout + done.stderr
     assert (
-        "core is unknown: The fault kettle_cold was planted, and not noticed by water-kettle-3."
+        "core is unknown: The fault kettle_cold was injected, but not detected by water-kettle-3."
         in done.stdout
     )
 
@@ -94,7 +94,7 @@ def test_shards_are_one_night(tmp_path: Path) -> None:
     assert not (folder / "results.json").exists(), "there is no report before the end of the night"
     done = nights.night(tmp_path, "--tier=all", "--shard=0/2@a")
     assert done.returncode == 0, done.stdout + done.stderr
-    assert done.stdout.endswith("scenarios: 3 pass\nplanted fault: kettle_cold\n")
+    assert done.stdout.endswith("scenarios: 3 pass\ninjected fault: kettle_cold\n")
 
     results = json.loads((folder / "results.json").read_text())
     assert (results["selection"], results["finished"], len(results["scenarios"])) == ("", True, 3)

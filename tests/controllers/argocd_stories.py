@@ -159,7 +159,7 @@ def pruning(world, namespace):
 
     world.push({"keeps/first.yaml": None, "prunes/old.yaml": None})
     world.refresh("keeps", "prunes")
-    left = "Application argocd/keeps has not applied it"
+    left = "Application argocd/keeps has not applied the change"
     is_unknown(world.verify("removed"), (left, "left ConfigMap pruning/first"))
 
     world.push({"keeps/third.yaml": settings("third", "blue")})
@@ -190,7 +190,7 @@ def by_hand(world, namespace):
 
     world.push({"wiki/one.yaml": settings("one", "blue"), "wiki/two.yaml": settings("two", "blue")})
     world.refresh("wiki")
-    held = "Application argocd/wiki has not applied it"
+    held = "Application argocd/wiki has not applied the change"
     is_unknown(world.verify("not synced"), (held, "only by hand"))
     world.sync("wiki", dryRun=True)
     is_unknown(world.verify("a dry run"), (held, "a dry run"))
@@ -229,7 +229,7 @@ def hook(world, namespace):
     world.push(migration(1))
     world.refresh("wiki")
     is_unknown(
-        world.verify("only a hook"), ("Application argocd/wiki has not applied it", "wiki/migration.yaml")
+        world.verify("only a hook"), ("Application argocd/wiki has not applied the change", "wiki/migration.yaml")
     )
 
     world.push({**migration(2), "wiki/settings.yaml": settings("wiki", "blue")})
@@ -301,7 +301,7 @@ def narrow_paths(world, namespace):
     world.push({"base/settings.yaml": settings("wiki", "blue")})
     world.refresh("wiki")
     is_unknown(
-        world.verify("passed over"), ("Application argocd/wiki has not applied it", "base/settings.yaml")
+        world.verify("passed over"), ("Application argocd/wiki has not applied the change", "base/settings.yaml")
     )
 
 

@@ -78,7 +78,7 @@ def applying_production(**spec):
     return {"cluster/production.yaml": applying("production", components=["../extra"], **spec)}
 
 
-SUSPENDED = "Kustomization overlays/production has not applied it: it is suspended"
+SUSPENDED = "Kustomization overlays/production has not applied the change: it is suspended"
 OVERLAYS = Story(
     "overlays",
     {
@@ -134,7 +134,7 @@ OVERLAYS = Story(
             "not listed",
             "unknown",
             {"staging/new.yaml": config("new")},
-            says="staging has not applied it: no kustomization lists staging/new.yaml",
+            says="staging has not applied the change: no kustomization lists staging/new.yaml",
             witness=("staging-new", "1"),
         ),
         Step(
@@ -181,7 +181,7 @@ ADDRESSES = Story(
             "not fetched",
             "unknown",
             {"wiki/wiki.yaml": config("wiki", "2")},
-            says="Kustomization addresses/wiki: GitRepository addresses/mirror has",
+            says="Kustomization addresses/wiki: GitRepository addresses/mirror is at",
             witness=("wiki", "2"),
             waits=True,
         ),
@@ -191,7 +191,7 @@ ADDRESSES = Story(
             "unknown",
             {"shared/shared.yaml": config("shared", "2")},
             does=("fetch git", "fetch tagged"),
-            says="vendor has not applied it: it has not read the new content of GitRepository addresses/tagged",
+            says="vendor has not applied the change: it has not read the new content of GitRepository addresses/tagged",
             witness=("shared", "2"),
         ),
         Step("read", "green", does=("reconcile vendor",), witness=("shared", "2")),
@@ -199,7 +199,7 @@ ADDRESSES = Story(
             "only for a tag",
             "unknown",
             {"stable/stable.yaml": config("stable", "2")},
-            says="stable has not applied it: GitRepository addresses/tagged follows tag first",
+            says="stable has not applied the change: GitRepository addresses/tagged follows tag first",
             witness=("stable", "2"),
         ),
     ),
@@ -228,7 +228,7 @@ SETTINGS = Story(
             "not substituted",
             "unknown",
             settings(OF_LATE="b", OF_WEB="b"),
-            says="web has not applied it: it has not read the new values of ConfigMap settings/settings",
+            says="web has not applied the change: it has not read the new values of ConfigMap settings/settings",
             witness=("web", "b"),
         ),
         Step("substituted", "green", does=("reconcile web",), witness=("web", "b")),
@@ -355,7 +355,7 @@ RELEASES = Story(
             "unknown",
             release(suspend=True, values={"replicas": 3}),
             does=("fetch git", "release wiki"),
-            says="HelmRelease releases/wiki has not applied it: it is suspended",
+            says="HelmRelease releases/wiki has not applied the change: it is suspended",
         ),
         Step("for another", "green", {"cluster/own.yaml": config("own")}, witness=("own", "1")),
     ),
@@ -387,7 +387,7 @@ FAILURES = Story(
             "unknown",
             {"web/web.yaml": config("web", "3")},
             does=("suspend git",),
-            says="web has not applied it: GitRepository failures/git is suspended",
+            says="web has not applied the change: GitRepository failures/git is suspended",
             witness=("web", "3"),
         ),
     ),
@@ -430,7 +430,7 @@ MARKS = Story(
             "not updated",
             "unknown",
             {"web/seed.yaml": marked("seed", "2", ssa="IfNotPresent")},
-            says="web has not applied it: it leaves ConfigMap seed (ssa: IfNotPresent) alone",
+            says="web has not applied the change: it leaves ConfigMap seed (ssa: IfNotPresent) alone",
             witness=("seed", "2"),
         ),
         Step(

@@ -100,7 +100,7 @@ class User:
         words = shlex.split(re.search(r"(?m)^ExecStart=(.*) --run-dir", unit.read_text())[1])
         done = self.run(shlex.join([*words, "--run-dir=service", "--first-heartbeat"]))
         assert (done.returncode, "heartbeat: works" in done.stdout) == (0, True), done.stdout + done.stderr
-        assert self.titles()[-1].startswith("A test of the nights of ")
+        assert self.titles()[-1].startswith("Test message from the nightly runs of ")
 
 
 @contextmanager

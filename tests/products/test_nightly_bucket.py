@@ -88,12 +88,12 @@ def test_what_the_server_refuses_is_reported(
 ) -> None:
     run = published(tmp_path)
     assert [*bucket.copied(order(tmp_path, url, "none"), run)] == [
-        "The bucket failed: the answer is AccessDenied."
+        "The bucket failed: the response is AccessDenied."
     ]
     monkeypatch.setenv("SECRET", "another")
     assert [*bucket.copied(order(tmp_path, url), run)] == [
-        "The bucket failed: the answer is SignatureDoesNotMatch."
+        "The bucket failed: the response is SignatureDoesNotMatch."
     ]
     monkeypatch.setattr(bucket, "AGAIN", 0)
     (problem,) = bucket.copied(order(tmp_path, f"http://127.0.0.1:{free_port()}"), run)
-    assert problem.startswith("The bucket failed: no answer (")
+    assert problem.startswith("The bucket failed: no response (")

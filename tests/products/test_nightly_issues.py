@@ -129,7 +129,7 @@ def test_a_verification_sets_the_status_of_its_commit(url, tokens):
     (status,) = as_ops("GET", f"{made['url']}/commits/{commit}/status")["statuses"]
     assert (status["context"], status["status"]) == ("clusterspec/verify (home)", "failure")
     assert len(status["description"]) <= 140
-    with pytest.raises(Rejected, match="the token needs the right to write statuses"):
+    with pytest.raises(Rejected, match="the token needs permission to write statuses"):
         replace(forge, token=tokens[0]).set(commit, "home", "success", "")
     with pytest.raises(NotDelivered):
         forge.set("0" * 39 + "1", "home", "success", "")

@@ -405,7 +405,7 @@ def test_a_failed_scenario_is_not_run_again_and_the_owner_hears_of_it(nights: Ni
     job = nights.start("red", 3, inventory=nights.copy_inventory("other", {"cluster.toml": expected}))
     assert nights.end(job) == "Failed"
     assert "is red: " in nights.said(job)
-    assert "the rights of" not in nights.said(job), "those of other tiers are no reason"
+    assert "the permissions of" not in nights.said(job), "those of other tiers are no reason"
     assert {len(pods) for pods in nights.pods(job).values()} == {1}
     _first, message = nights.messages()
     assert "lab is red: " in message
@@ -447,5 +447,5 @@ def test_a_night_from_outside_notices_its_planted_fault(kept: Kept, tmp_path: Pa
     night = ("-m", "nightly", f"--inventory={labs.INVENTORY}", "--tier=smoke", f"--run-dir={tmp_path}")
     done = subprocess.run([sys.executable, *night], cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "planted fault: " in done.stdout
+    assert "injected fault: " in done.stdout
     kept.be_healthy()

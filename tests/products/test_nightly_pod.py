@@ -82,7 +82,7 @@ def test_each_pod_has_all_that_its_command_needs(night: Pods, container: dict[st
     end = run(night, container, 0)
     assert end.returncode == 2, end.stdout + end.stderr
     assert "lab is unknown: " in end.stdout
-    assert "problem: The heartbeat failed: no answer (ConnectionError)." in end.stderr
+    assert "problem: The heartbeat failed: no response (ConnectionError)." in end.stderr
     assert json.loads((folder / "results.json").read_text())["run_id"] == left["run"]
 
 

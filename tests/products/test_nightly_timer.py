@@ -67,7 +67,7 @@ def test_the_timer_starts_a_night_that_reports(machine: Machine) -> None:
     said = machine.run("cat", "/var/log/night")
     assert "ExecMainStatus=2" in ended, said
     assert "lab is unknown: cannot observe the identity of the cluster" in said
-    assert "problem: The heartbeat failed: no answer (ConnectionError)." in said
+    assert "problem: The heartbeat failed: no response (ConnectionError)." in said
     figures = machine.run("sh", "-c", "stat -c %U /var/lib/clusterspec-nightly/node-exporter/*.prom")
     assert figures == "clusterspec\n"
 

@@ -172,7 +172,7 @@ def test_the_attributes_tell_what_a_deletion_destroys(judged, kind, before, stat
 def test_an_unknown_type_is_not_judged_until_it_is_allowed(judged):
     status, printed = judged(plan("github_repository"))
     assert status == 2
-    assert 'not judged: github_repository.a["cp"] is replaced' in printed
+    assert 'not checked: github_repository.a["cp"] is replaced' in printed
     assert judged(plan("github_repository"), "--allow=github_repository.*")[0] == 0
 
 

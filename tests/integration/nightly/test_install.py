@@ -39,7 +39,7 @@ def test_systemd_accepts_the_units_and_they_start_this_package(write, tmp_path):
 @pytest.mark.parametrize(("every", "minutes"), [("5m", 5), ("6h", 360)])
 def test_a_channel_is_enough_for_a_frequent_timer(write, tmp_path, every, minutes):
     status, said = write(only_a_channel(tmp_path), "--profile=readonly", f"--every={every}")
-    assert (status, "no message tells you when the nights stop" in said) == (0, True), said
+    assert (status, "no message tells you when the nightly runs stop" in said) == (0, True), said
     assert " --context=admin " in (tmp_path / "out/clusterspec-nightly@home.service").read_text()
     timer = (tmp_path / "out/clusterspec-nightly@home.timer").read_text()
     assert "RandomizedDelaySec=0\n" in timer

@@ -92,7 +92,7 @@ def test_everything_works_on_a_cluster_that_has_it(cluster: tuple[Path, paper.Ob
     assert {
         "the Kubernetes API",
         "the credential vault-root",
-        "the rights of clusterspec-read for -m readonly",
+        "the permissions of clusterspec-read for -m readonly",
         "the probe pods",
     } <= {one.check.name for one in results}
 
@@ -113,7 +113,7 @@ def test_what_is_missing_is_named_with_what_it_costs(cluster: tuple[Path, paper.
     }
     assert rows["the VPS"] == ("MISSING", "dns (1 of 2)", "correct [vantages.vps], or the ssh server there")
     assert rows["the credential vault-root"] == ("MISSING", "secrets (all 1)", "set NO_SUCH_VARIABLE")
-    assert rows["the rights of clusterspec-read for -m readonly"] == (
+    assert rows["the permissions of clusterspec-read for -m readonly"] == (
         "MISSING",
         "nodes (1 of 2)",
         "bind this role to the kubeconfig's user: `clusterspec report rights --profile=readonly` prints it",

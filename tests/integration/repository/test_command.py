@@ -70,7 +70,7 @@ def test_a_baseline_accepts_what_there_is_and_nothing_new(run, tmp_path):
         ["up.sh:2:", "web.yaml:11:"],
     )
     status, said = run({"up.sh": "", "web.yaml": deployment()})
-    assert (status, "No longer found: 2 of the baseline" in said) == (0, True)
+    assert (status, "Baseline entries no longer found: 2." in said) == (0, True)
 
 
 @pytest.mark.parametrize(
@@ -216,9 +216,9 @@ def test_what_is_outside_the_rules_is_counted_and_leaves_a_run_green(run, tmp_pa
     files = with_flux({"apps/web.yaml": deployment(more="          envFrom: [{secretRef: {name: login}}]\n")})
     status, said = run(files, "--annotations=github")
     assert (status, "web.yaml" in said) == (0, False)
-    assert "Not judged, since it depends on more than the files: 1 of targets-exist. -v lists" in said
+    assert "Not checked, because the files alone are not enough: 1 of targets-exist. -v lists" in said
     status, said = run({}, "-v")
-    assert (status, said.startswith("apps/web.yaml:12: targets-exist not judged: ")) == (0, True)
+    assert (status, said.startswith("apps/web.yaml:12: targets-exist not checked: ")) == (0, True)
     data = json.loads(run({}, "--output=json")[1])
     assert (data["verdict"], data["findings"], data["rules"]["targets-exist"]) == ("green", [], "pass")
     assert [finding["object"] for finding in data["outside"]] == ["Deployment default/web"]

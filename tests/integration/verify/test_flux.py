@@ -73,7 +73,7 @@ def test_the_earlier_run_is_enough_without_a_checkout(title, replay):
 def test_without_a_checkout_it_says_what_is_not_known(replay):
     suspended, _ = replay("failures: source suspended", checkout=False)
     assert suspended.colour == "unknown"
-    assert "whether the commit is for it is not known without a checkout" in suspended.pending[0]
+    assert "whether the commit affects it is not known without a checkout" in suspended.pending[0]
     applied, _ = replay("failures: mended", checkout=False)
     assert applied.colour == "green"
     assert any("without a checkout" in gap.why for gap in applied.gaps)

@@ -79,7 +79,7 @@ def test_a_pod_that_is_ready_between_two_crashes_has_not_settled(tmp_path):
 @pytest.mark.parametrize(
     ("site", "pending"),
     [
-        (shop, "GitRepository shop/git: it has aaaaaaaaaa, and not bbbbbbbbbb yet"),
+        (shop, "GitRepository shop/git: it is at aaaaaaaaaa, and has not fetched bbbbbbbbbb yet"),
         (
             lambda: shop(revision=NEW, applied=OLD),
             "Kustomization shop/apps: it has not applied the revision of its source yet",
@@ -100,7 +100,7 @@ def test_a_cluster_that_has_not_settled_is_unknown(site, pending, tmp_path):
 def test_without_an_earlier_run_everything_is_judged(tmp_path):
     found, _ = verified(None, {0: shop(revision=NEW)}, tmp_path)
     assert (found.colour, found.headline, named(found.problems)) == ("red", "1 problem", [LEGACY])
-    assert found.passes == "there is no run from before the change, so everything was judged"
+    assert found.passes == "there is no run from before the change, so all problems are reported"
 
 
 def test_the_failure_that_a_commit_mends_is_not_held_against_it(tmp_path):
@@ -174,7 +174,7 @@ def test_green_says_what_was_observed_and_left_out(tmp_path):
     site.ingress()
     found, _ = verified(site, {0: site}, tmp_path)
     assert found.observed == (
-        "observed 7 objects, 0 hosts, 0 logins and 0 scenarios; left out: 1 host and all that --network asks"
+        "observed 7 objects, 0 hosts, 0 logins and 0 scenarios; left out: 1 host and the --network checks"
     )
 
 
@@ -209,5 +209,5 @@ def test_a_commit_for_a_blocked_kustomization_is_not_verified(file, colour, tmp_
         colour,
         colour == "unknown",
     )
-    assert (found.pending == (f"Kustomization shop/late has not applied it: {why}",)) == (colour == "unknown")
+    assert (found.pending == (f"Kustomization shop/late has not applied the change: {why}",)) == (colour == "unknown")
     assert (f"Kustomization shop/late: {why}" in map(str, found.gaps)) == (colour == "green")

@@ -35,7 +35,7 @@ def crashing(*causes, verdict=Verdict.FAIL, day=1):
             crashing(WIKI),
             crashing(WIKI, SHOP),
             Outcome.RED,
-            "it brought Deployment shop/web: CrashLoopBackOff",
+            "it introduced Deployment shop/web: CrashLoopBackOff",
         ),
         (crashing(WIKI), crashing(replace(WIKI, reason="OOMKilled")), Outcome.RED, "wiki/web: OOMKilled"),
         (
@@ -45,7 +45,7 @@ def crashing(*causes, verdict=Verdict.FAIL, day=1):
             "still there: Deployment wiki/web",
         ),
         (crashing(), crashing(), Outcome.GREEN, "without a cause that could be compared: “workloads”"),
-        (crashing(WIKI, SHOP), crashing(WIKI), Outcome.GREEN, "mended: Deployment shop/web"),
+        (crashing(WIKI, SHOP), crashing(WIKI), Outcome.GREEN, "resolved: Deployment shop/web"),
         (crashing(WIKI), crashing(WIKI, replace(SHOP, accepted="until May")), Outcome.GREEN, "may stay"),
         (crashing(WIKI), crashing(WIKI, replace(SHOP, suspect=True)), Outcome.GREEN, "may stay"),
         (
@@ -58,7 +58,7 @@ def crashing(*causes, verdict=Verdict.FAIL, day=1):
             crashing(verdict=Verdict.UNKNOWN),
             crashing(SHOP),
             Outcome.UNKNOWN,
-            "not known whether the upgrade brought",
+            "not known whether the upgrade introduced",
         ),
         (
             crashing(Cause("Pod clusterspec-0a1b2c3d-a/x", "Evicted")),
@@ -116,7 +116,7 @@ def test_the_two_commands_of_the_gate_share_a_saved_run(tmp_path, monkeypatch, c
     assert capsys.readouterr().out.splitlines() == [
         "home: there is no run from before the upgrade: begin with --gate=before",
         "home: upgrade: 1 scenario that pass now must pass afterwards",
-        "home: undo the upgrade: it brought Deployment shop/web: CrashLoopBackOff",
+        "home: undo the upgrade: it introduced Deployment shop/web: CrashLoopBackOff",
     ]
 
 

@@ -193,8 +193,8 @@ def test_an_object_whose_name_is_a_credential_of_the_run_is_left_out(tmp_path):
             gzip.compress(json.dumps({"schema": 2}).encode(), mtime=0),
             "it has schema 2; this version reads up to 1",
         ),
-        (gzip.compress(b"[]", mtime=0), "not a whole fingerprint"),
-        (gzip.compress(b'{"objects": {}}', mtime=0)[:-9], "not a whole fingerprint"),
+        (gzip.compress(b"[]", mtime=0), "not a valid fingerprint"),
+        (gzip.compress(b'{"objects": {}}', mtime=0)[:-9], "not a valid fingerprint"),
         (b"text", "Not a gzipped file"),
     ],
 )

@@ -71,7 +71,7 @@ def test_the_words_of_another_program_are_kept_as_they_are():
         ("run --invntory x", "there is no option --invntory; did you mean --inventory?"),
         ("run --inv x", "did you mean --inventory?"),
         ("run --profile smok", "did you mean smoke?"),
-        ("run --lf", "options of pytest follow after --"),
+        ("run --lf", "put pytest options after --"),
         ("run --inventory=", "the path is empty"),
         ("run --inventory=~nobody-has-it/x", "there is no home folder for ~nobody-has-it"),
         ("faults list extra", "extra is one argument too many"),

@@ -89,7 +89,7 @@ def test_an_address_that_does_not_accept_it_is_named_by_its_number(
 
 
 def test_a_service_that_is_down_is_an_error_without_its_address() -> None:
-    with pytest.raises(NotDelivered, match=r"no answer \(ConnectionError\)"):
+    with pytest.raises(NotDelivered, match=r"no response \(ConnectionError\)"):
         heartbeat.end(
             Heartbeat("healthchecks", "http://127.0.0.1:1", "heartbeat"), Secret("heartbeat", CHECK), GREEN
         )

@@ -73,7 +73,7 @@ def test_an_answer_that_never_ends_is_given_up(
 ) -> None:
     monkeypatch.setattr(delivery, "DEADLINE", 0.2)
     watchers.proxy += [TRICKLE] * 4
-    with pytest.raises(NotDelivered, match=r"no complete answer within|did not accept"):
+    with pytest.raises(NotDelivered, match=r"no complete response within|did not accept"):
         send(watchers.url)
 
 
@@ -99,7 +99,7 @@ def test_a_redirect_that_keeps_the_message_is_followed(watchers: Services) -> No
 @pytest.mark.parametrize("page", ["<html>Sign in</html>", "[]", '{"ok": true}'])
 def test_the_page_of_another_server_is_no_delivery(watchers: Services, channel: str, page: str) -> None:
     watchers.proxy += [Reply(200, page)] * 2
-    with pytest.raises(NotDelivered, match="the answer"):
+    with pytest.raises(NotDelivered, match="the response"):
         SENDERS[channel](watchers.url)
 
 

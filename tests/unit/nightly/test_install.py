@@ -72,7 +72,7 @@ def write(tmp_path, monkeypatch, capsys):
         ({}, ("--every=5m", "--at=02:00"), "not allowed with"),
         ({}, ("--every=5m",), "add --profile=readonly"),
         ({}, ("--time-zone=Mars/Olympus",), "no time zone"),
-        ({}, ("--name=../a",), "cannot name a unit"),
+        ({}, ("--name=../a",), "is not a valid unit name"),
         ({}, ("--suite=.",), "has no conftest.py"),
         ({}, ("--image=a",), "--image needs --scheduler=kubernetes"),
         ({}, ("--scheduler=kubernetes", "--profile=smoke"), "need an image"),

@@ -48,7 +48,7 @@ WELL = Ended(0)
             WELL,
             run(*GREEN, pins=PINS, selection="-m smoke -k a"),
             Outcome.RED,
-            "narrowed by more than its tier",
+            "narrowed by more than its profile",
         ),
         (WELL, run(*GREEN), Outcome.UNKNOWN, "No scenario is pinned"),
         (WELL, run(*GREEN, pins=PINS, finished=""), Outcome.UNKNOWN, "The run did not finish"),
@@ -122,11 +122,11 @@ def test_each_day_has_the_next_fault_that_can_be_planted() -> None:
     noticed = run(scenario("a", Verdict.FAIL, id="a"), *named[1:])
     assert planted_fault.unseen(first, noticed) == []
     assert planted_fault.unseen(first, run(*named)) == [
-        "The fault breaks_a was planted, and not noticed by a."
+        "The fault breaks_a was injected, but not detected by a."
     ]
     everything = run(*(scenario(name, Verdict.FAIL, id=name) for name in ("a", "b", "c")))
     assert planted_fault.unseen(first, everything) == [
-        "The fault breaks_a must not concern b and c, which did not pass."
+        "The fault breaks_a should not affect b and c, which did not pass."
     ]
 
 

@@ -145,7 +145,7 @@ def test_a_channel_that_never_worked_has_a_figure_and_one_that_was_removed_has_n
 ) -> None:
     monkeypatch.setenv("ISSUES", "wrong")
     assert [*channels.begin(order, GREEN.started), *channels.end(order, GREEN)] == [
-        "The issues failed: the answer is 401 Unauthorized."
+        "The issues failed: the response is 401 Unauthorized."
     ]
     assert figures(order)["clusterspec_night_delivered_timestamp_seconds/issues"] == 0.0
     assert [*channels.end(changed(order, issues=None), GREEN)] == []
@@ -297,7 +297,7 @@ def test_a_new_or_mended_finding_is_notified_of_while_the_nights_stay_red(
     assert [hook["title"] for hook in watchers.hooks] == [
         RED.title,
         "core is red: New: Deployment shop/web: CrashLoopBackOff.",
-        "core is red: Mended: Deployment wiki/web: CrashLoopBackOff.",
+        "core is red: Resolved: Deployment wiki/web: CrashLoopBackOff.",
     ]
     assert "Still there: Deployment wiki/web" in watchers.hooks[1]["message"]
     (issue,) = watchers.issues

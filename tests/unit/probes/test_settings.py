@@ -218,14 +218,14 @@ def test_settings_and_ends_of_applications_that_the_lab_lacks(name, kept, ends):
 @pytest.mark.parametrize(
     ("answer", "shape", "said"),
     [
-        (None, [dict], "the answer is missing, where list is expected"),
-        ([{"id": 1}, {"id": "canary"}], [{"id": int}], "the answer[1]['id'] is str, where int is expected"),
-        ({"a": {}, "b": []}, {str: dict}, "the answer['b'] is list, where dict is expected"),
-        ({}, {str: dict}, "the answer is empty"),
+        (None, [dict], "the response is missing, where list is expected"),
+        ([{"id": 1}, {"id": "canary"}], [{"id": int}], "the response[1]['id'] is str, where int is expected"),
+        ({"a": {}, "b": []}, {str: dict}, "the response['b'] is list, where dict is expected"),
+        ({}, {str: dict}, "the response is empty"),
         (
             {"b": 1},
             {"a": str | None, "b": str | None},
-            "the answer['b'] is int, where str | None is expected",
+            "the response['b'] is int, where str | None is expected",
         ),
     ],
 )

@@ -42,10 +42,10 @@ def test_the_api_of_a_repository(address, environment, api, link):
     [
         ("", TOKEN, "no workflow names the repository"),
         ("https://git.example.org/ops/cluster", {}, f"needs a token in \\${TOKEN_VARIABLE}"),
-        ("https://ops:canary@git.example.org/ops/cluster", TOKEN, "has a login"),
-        ("git@git.example.org:ops/cluster.git", TOKEN, "is not that of a repository"),
-        ("https://git.example.org/cluster", TOKEN, "is not that of a repository"),
-        ("https://[git/ops/cluster", TOKEN, "is not that of a repository"),
+        ("https://ops:canary@git.example.org/ops/cluster", TOKEN, "contains credentials"),
+        ("git@git.example.org:ops/cluster.git", TOKEN, "is not a repository URL"),
+        ("https://git.example.org/cluster", TOKEN, "is not a repository URL"),
+        ("https://[git/ops/cluster", TOKEN, "is not a repository URL"),
     ],
 )
 def test_a_bad_address_is_refused_without_being_quoted(address, environment, words):

@@ -66,12 +66,12 @@ def edited(item, field, age):
         ),
         ("virus-scan", 2, {"photos": "unknown", "signatures": "unknown"}, 'clusterspec/backs-up: "photos"'),
         ("cleaning-job", 2, {"photos": "unknown"}, "only looks like a backup"),
-        ("one-folder", 2, {"copies": "unknown", "photos": "unknown"}, "has only the folder settings"),
+        ("one-folder", 2, {"copies": "unknown", "photos": "unknown"}, "covers only the folder settings"),
         (
             "longhorn-volume-used-since-its-last-backup",
             1,
             {"world": "failing"},
-            "never tried against the product",
+            "support is untested against the real product",
         ),
         (
             "longhorn-volume-of-a-bound-claim-is-gone",

@@ -132,10 +132,10 @@ def test_bytes_in_a_log_that_are_no_text_do_not_spoil_a_dump(tmp_path):
 def test_the_loss_of_a_node_is_not_foretold_from_a_part_of_the_objects(tmp_path, capsys):
     (tmp_path / "dump").write_text(as_json(listed(cluster(READY))) + dumped(CRASH)[:-70])
     assert main(["without", "nuc", f"--snapshot={tmp_path}/dump"]) == 2
-    assert "the recording is incomplete: it ends within a log" in capsys.readouterr().err
+    assert "the snapshot is incomplete: it ends within a log" in capsys.readouterr().err
 
 
 def test_nor_is_the_table_of_backups_whole(tmp_path, capsys):
     (tmp_path / "dump").write_text(as_json(listed(cluster(READY))) + dumped(CRASH)[:-70])
     assert main(["backups", f"--snapshot={tmp_path}/dump"]) == 2
-    assert "the recording is incomplete: it ends within a log" in "".join(capsys.readouterr())
+    assert "the snapshot is incomplete: it ends within a log" in "".join(capsys.readouterr())
