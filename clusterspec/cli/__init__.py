@@ -1,7 +1,7 @@
-"""The command ``clusterspec``.
+"""The ``clusterspec`` command.
 
-Each subcommand is a module with ``add(commands)``, which declares it by ``parsing.command``. All of them are imported
-for ``--help``, so they import the rest of the project only inside the function that runs.
+Each subcommand is a module whose ``add(commands)`` registers it with ``parsing.command``. ``--help`` imports all of
+these modules, so they import the rest of the project lazily, inside their handlers.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ GROUPS = {
     "that need no cluster": ("explain", "report", "decisions"),
     "that need root, on Linux": ("lab",),
 }
-"""The modules of the subcommands, by what they need, in the order of ``--help``."""
+"""The subcommand modules, grouped by prerequisite, in the order in which ``--help`` lists them."""
 COMMANDS = tuple(name for names in GROUPS.values() for name in names)
 _SHELLS = ("bash", "fish", "zsh")
 
@@ -41,53 +41,53 @@ def main(arguments: Sequence[str] | None = None) -> int:
         import argcomplete
 
         argcomplete.autocomplete(parser(), always_complete_options=False)
-    typed = sys.argv[1:] if arguments is None else list(arguments)
-    # To declare all of them takes longer than many a command.
-    named = [name for name in COMMANDS if typed[:1] == [name.replace("_", "-")]]
+    argv = sys.argv[1:] if arguments is None else list(arguments)
+    # Register only the requested subcommand: registering all takes longer than many commands run.
+    requested_modules = [name for name in COMMANDS if argv[:1] == [name.replace("_", "-")]]
     try:
-        given = _parser_of(named or COMMANDS).read(typed)
-    except SystemExit as ended:
-        return int(ended.code or 0)
-    given.typed = typed
-    return output.answered(given.handler, given)
+        args = _build_parser(requested_modules or COMMANDS).read(argv)
+    except SystemExit as system_exit:
+        return int(system_exit.code or 0)
+    args.typed = argv
+    return output.answered(args.handler, args)
 
 
 def parser() -> parsing.Parser:
-    """The parser of all subcommands."""
-    return _parser_of(COMMANDS)
+    """Build the parser with all subcommands."""
+    return _build_parser(COMMANDS)
 
 
-def _parser_of(modules: Sequence[str]) -> parsing.Parser:
-    made = parsing.Parser(
+def _build_parser(modules: Sequence[str]) -> parsing.Parser:
+    root_parser = parsing.Parser(
         prog="clusterspec",
-        description="Says what is broken in a Kubernetes cluster, why, and what to do next.\n"
+        description="Reports what is broken in a Kubernetes cluster, why, and what to do next.\n"
         "Begin with `clusterspec check`: it needs only your kubeconfig, and changes nothing.\n"
         "Without a cluster, try `clusterspec check --snapshot example`.",
         epilog=output.table(),
     )
-    made.add_argument("--version", action=_Version, nargs=0, help="print the version")
-    made.add_argument(
+    root_parser.add_argument("--version", action=_VersionAction, nargs=0, help="print the version")
+    root_parser.add_argument(
         "--completion",
-        action=_Completion,
+        action=_CompletionAction,
         choices=_SHELLS,
-        help='print the code for completion: eval "$(clusterspec --completion bash)"',
+        help='print the shell completion script: eval "$(clusterspec --completion bash)"',
     )
-    commands = parsing.commands(made)
+    commands = parsing.commands(root_parser)
     for name in modules:
         importlib.import_module(f"{__name__}.{name}").add(commands)
-    parsing.list_in_groups(made, commands, GROUPS)
-    return made
+    parsing.list_in_groups(root_parser, commands, GROUPS)
+    return root_parser
 
 
-class _Version(argparse.Action):
-    """argparse's own action needs the version before it is asked for."""
+class _VersionAction(argparse.Action):
+    """Look up the version lazily; argparse's built-in action needs it when the parser is built."""
 
     def __call__(self, parser: argparse.ArgumentParser, *_: object, **__: object) -> None:
         print(f"clusterspec {paths.version()}")
         parser.exit()
 
 
-class _Completion(argparse.Action):
+class _CompletionAction(argparse.Action):
     def __call__(  # pyright: ignore[reportIncompatibleMethodOverride]
         self, parser: argparse.ArgumentParser, _namespace: argparse.Namespace, shell: object, *_: object
     ) -> None:

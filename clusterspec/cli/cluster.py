@@ -1,4 +1,4 @@
-"""The cluster that the shared options of a command line mean."""
+"""Resolves the target cluster from the shared command-line options."""
 
 from __future__ import annotations
 
@@ -9,6 +9,6 @@ from clusterspec.inventory import Inventory, load
 from clusterspec.provisioning.credentials import directed
 
 
-def described(given: argparse.Namespace, file: Path) -> Inventory:
-    """The inventory, directed to the cluster of ``--kubeconfig`` and ``--context``. Raises ``Problem``."""
-    return directed(load(file), getattr(given, "kubeconfig", None), getattr(given, "context", None))
+def described(args: argparse.Namespace, file: Path) -> Inventory:
+    """Load the inventory and apply ``--kubeconfig`` and ``--context`` to it. Raises ``Problem``."""
+    return directed(load(file), getattr(args, "kubeconfig", None), getattr(args, "context", None))

@@ -1,4 +1,4 @@
-"""What completion offers, where that needs more than the standard library."""
+"""Shell completion candidates that need imports beyond the standard library."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ import yaml
 
 def contexts(kubeconfig: Path | None) -> list[str]:
     """Return the names of the contexts in the files that kubectl would read."""
-    listed = str(kubeconfig or os.environ.get("KUBECONFIG") or Path.home() / ".kube/config")
+    search_path = str(kubeconfig or os.environ.get("KUBECONFIG") or Path.home() / ".kube/config")
     names = set[str]()
-    for file in map(Path, listed.split(os.pathsep)):
-        # Completion has no place for an error.
+    for file in map(Path, search_path.split(os.pathsep)):
+        # Shell completion cannot display errors.
         with suppress(OSError, yaml.YAMLError, LookupError, TypeError):
             if file.is_file():
                 names.update(

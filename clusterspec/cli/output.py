@@ -1,4 +1,4 @@
-"""How every command ends: its exit status, and its answer as text or as JSON."""
+"""Exit statuses, error handling, and text or JSON output for all commands."""
 
 from __future__ import annotations
 
@@ -26,15 +26,15 @@ class Status(IntEnum):
 
     @property
     def colour(self) -> str:
-        """That of an answer with this status."""
+        """The verdict for this status: "green", "red" or "unknown"."""
         return {Status.OK: "green", Status.RED: "red"}.get(self, "unknown")
 
 
 MEANINGS = {
     Status.OK: "green, or done",
-    Status.RED: "red: something does not hold",
+    Status.RED: "red: a check failed",
     Status.UNKNOWN: "unknown: the cluster could not be observed",
-    Status.REFUSED: "refused: consent is missing, it is another cluster, or another run is in progress",
+    Status.REFUSED: "refused: confirmation is missing, the cluster is the wrong one, or another run is in progress",
     Status.USAGE: "the command line or a file is wrong",
     Status.INTERRUPTED: "interrupted",
 }
@@ -42,13 +42,13 @@ MEANINGS = {
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """What a command has found: ``text`` is printed, or with ``--output json`` ``data`` and ``exit_status``."""
+    """A command's result. ``text`` is printed by default; ``--output json`` prints ``data`` and the status."""
 
     text: str = ""
     data: Mapping[str, object] = field(default_factory=dict[str, object])
     status: int = Status.OK
     compact: bool = False
-    """The JSON is one line."""
+    """Whether to print the JSON on one line."""
 
 
 class Failure(Exception):
@@ -63,72 +63,72 @@ Handler = Callable[[argparse.Namespace], "Answer | int"]
 
 
 def table() -> str:
-    """The exit statuses, for ``--help``."""
+    """Format the exit statuses for ``--help``."""
     return "\n".join(["exit status:", *(f"  {status:<4d} {text}" for status, text in MEANINGS.items())])
 
 
-def answered(handler: Handler, given: argparse.Namespace) -> int:
-    """Run a command and print its answer or its error; return the exit status."""
-    return int(printed(handler, given).status)
+def answered(handler: Handler, args: argparse.Namespace) -> int:
+    """Run a command, print its result or error, and return the exit status."""
+    return int(printed(handler, args).status)
 
 
-def printed(handler: Handler, given: argparse.Namespace) -> Answer:
-    """Like ``answered``, but return the answer."""
-    as_json = getattr(given, "output", "") == "json" or getattr(given, "short", False)
-    answer = Answer(status=Status.INTERRUPTED)  # if the pipe breaks before there is one
+def printed(handler: Handler, args: argparse.Namespace) -> Answer:
+    """Run a command, print its result or error, and return the result."""
+    as_json = getattr(args, "output", "") == "json" or getattr(args, "short", False)
+    answer = Answer(status=Status.INTERRUPTED)  # used if the pipe breaks early
     try:
         with _output_to_stderr() if as_json else contextlib.nullcontext():
-            answer = _tried(handler, given)
+            answer = _call_handler(handler, args)
         if as_json:
             print(document(answer))
         elif answer.text:
             print(answer.text.removesuffix("\n"))
         sys.stdout.flush()
     except BrokenPipeError:
-        # The reader of our pipe, such as `head`, has ended. The interpreter must not fail when it flushes the rest.
+        # The reader of our pipe, such as `head`, exited. The interpreter must not fail when it flushes the rest.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
     return answer
 
 
 def document(answer: Answer) -> str:
-    """The answer as one JSON object."""
+    """Format a result as one JSON object."""
     data = {**answer.data, "exit_status": int(answer.status)}
     if answer.compact:
         return json.dumps(data, separators=(",", ":"), default=str)
     return json.dumps(data, indent=1, default=str)
 
 
-def _tried(handler: Handler, given: argparse.Namespace) -> Answer:
+def _call_handler(handler: Handler, args: argparse.Namespace) -> Answer:
     try:
-        found = handler(given)
+        handler_result = handler(args)
     except BrokenPipeError:
         raise
     except KeyboardInterrupt:
-        return _failed("interrupted", getattr(given, "interrupted", ""), Status.INTERRUPTED)
+        return _report_error("interrupted", getattr(args, "interrupted", ""), Status.INTERRUPTED)
     except ImportError as error:
         if not (missing := extras.explain(error)):
             raise
-        return _failed("error", missing, Status.USAGE)
+        return _report_error("error", missing, Status.USAGE)
     except Exception as error:
-        if (status := _status_of(error)) is None:
+        if (status := _get_error_status(error)) is None:
             raise
-        return _failed("error", _message(error), status)
-    return found if isinstance(found, Answer) else Answer(status=found)
+        return _report_error("error", _format_error(error), status)
+    return handler_result if isinstance(handler_result, Answer) else Answer(status=handler_result)
 
 
-def _failed(word: str, message: str, status: Status) -> Answer:
-    print(f"{word}: {message}" if message else word, file=sys.stderr)
-    return Answer(data={"error": message or word}, status=status)
+def _report_error(label: str, message: str, status: Status) -> Answer:
+    print(f"{label}: {message}" if message else label, file=sys.stderr)
+    return Answer(data={"error": message or label}, status=status)
 
 
-def _message(error: Exception) -> str:
+def _format_error(error: Exception) -> str:
     if isinstance(error, OSError) and error.filename:
         return f"{error.filename}: {error.strerror}"
     return str(error)
 
 
-def _status_of(error: Exception) -> Status | None:
-    """The status for an error that a user can act on; None for a defect, whose traceback is wanted."""
+def _get_error_status(error: Exception) -> Status | None:
+    """Return the exit status for a user-facing error, or None for a bug, which should show its traceback."""
     if isinstance(error, Failure):
         return error.status
     from clusterspec.inventory.problem import Problem, Refusal
@@ -141,7 +141,7 @@ def _status_of(error: Exception) -> Status | None:
         isinstance(error, Problem) and isinstance(error.__cause__, CannotObserve)
     ):
         return Status.UNKNOWN
-    # A wait that ran out, or a unit of a build that did not become ready, which has a log.
+    # A wait timed out, or a bootstrap unit did not become ready (such errors carry a log).
     if isinstance(error, AssertionError) or (isinstance(error, Problem) and hasattr(error, "log")):
         return Status.RED
     return Status.USAGE if isinstance(error, Problem | OSError) else None
@@ -151,7 +151,7 @@ def _status_of(error: Exception) -> Status | None:
 def _output_to_stderr() -> Generator[None]:
     """Keep standard output for the JSON document: progress, also that of child processes, goes to standard error."""
     sys.stdout.flush()
-    kept = os.dup(1)
+    saved_stdout = os.dup(1)
     os.dup2(2, 1)
     try:
         # A caller may have replaced sys.stdout by something without a descriptor.
@@ -159,5 +159,5 @@ def _output_to_stderr() -> Generator[None]:
             yield
     finally:
         sys.stdout.flush()
-        os.dup2(kept, 1)
-        os.close(kept)
+        os.dup2(saved_stdout, 1)
+        os.close(saved_stdout)

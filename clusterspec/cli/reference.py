@@ -1,4 +1,4 @@
-"""The rules in words. ``python -m clusterspec.cli.reference`` writes them to ``docs/findings.md``."""
+"""The rule reference. ``python -m clusterspec.cli.reference`` writes it to ``docs/findings.md``."""
 
 from __future__ import annotations
 
@@ -13,30 +13,30 @@ PAGE = paths.ROOT / "docs/findings.md"
 _INTRODUCTION = """\
 # Findings
 
-<!-- `make reference` generates this page from the rules, each of which stands beside the code that applies it. -->
+<!-- `make reference` generates this page from the rules, each of which is defined next to the code that applies it. -->
 
-Every rule, by the reason that its findings have. `clusterspec explain REASON` prints one,
+This page lists every rule by name (the `reason` of its findings). `clusterspec explain REASON` prints one,
 `clusterspec check --rules` lists them, and `--disable REASON` switches one off.
 
 | level | means |
 |---|---|
-| problem | Something fails, and the objects or an observation confirm it. It is red. |
-| warning | A log or a heuristic alone says so. It is red with `--strict`, or if a second fact confirms it. |
-| on a path | It may be meant, so it counts only as the cause of another failure. |
+| problem | Something fails, and the objects or an observation confirm it. The result is red. |
+| warning | Based only on a log or a heuristic. Red with `--strict`, or if other evidence confirms it. |
+| on a path | The state may be intended, so it is reported only as the root cause of another failure. |
 
-A finding with a word that is not listed here has it from the object's own condition, status or Event: see
-[ConditionFailed](#conditionfailed), [StatusFailed](#statusfailed) and [EventRepeats](#eventrepeats).
-Or it is the name of an alert: see [AlertFiring](#alertfiring).
+If a finding's reason is not listed here, it was copied from the object's own condition, status or Event (see
+[ConditionFailed](#conditionfailed), [StatusFailed](#statusfailed) and [EventRepeats](#eventrepeats)),
+or it is the name of an alert (see [AlertFiring](#alertfiring)).
 
 A former reason still matches in `[[accepted]]` and `--disable`. So does the slug of a known issue, which JSON output
 and saved runs contain. A slug under "Known issues" matches only that special case of its rule.
 """
-_OF_OBJECTS = "Objects"
-_OF_SCENARIOS = "Requests, probes and scenarios"
+_OBJECTS_TITLE = "Objects"
+_SCENARIOS_TITLE = "Requests, probes and scenarios"
 
 
 def scenario_of(rule: Rule) -> str:
-    """Return the id of the scenario that reports its findings; "" if they count only on a path."""
+    """Return the id of the scenario that reports a rule's findings, or "" if they are only root causes."""
     return "" if rule.check == "other" else definitions.scenario_of(rule.check).id
 
 
@@ -47,23 +47,23 @@ def level_of(rule: Rule) -> str:
 
 
 def facts(rule: Rule) -> dict[str, str]:
-    """Return what is declared of a rule beside its summary, by label."""
-    declared = {
+    """Return a rule's attributes other than its summary, keyed by label."""
+    attributes = {
         "Level": level_of(rule),
         "Scenario": scenario_of(rule),
         "Reported": rule.failing,
         "Not reported": rule.harmless,
         "To do": rule.remediation,
-        "Counts after": _duration(rule.grace),
+        "Counts after": _format_duration(rule.grace),
         "Needs": ", ".join(rule.needs),
         "Also called": ", ".join(rule.own_reasons),
         "Formerly": ", ".join(filter(None, (*rule.former_reasons, slugs.ALIASES.get(rule.reason)))),
         "Known issues": ", ".join(slugs.CASES.get(rule.reason, ())),
     }
-    return {label: words for label, words in declared.items() if words}
+    return {label: value for label, value in attributes.items() if value}
 
 
-def _duration(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     for unit, length in (("day", 86400), ("hour", 3600), ("minute", 60), ("second", 1)):
         if seconds and not seconds % length:
             return text.counted(int(seconds // length), unit)
@@ -71,17 +71,19 @@ def _duration(seconds: float) -> str:
 
 
 def page() -> str:
-    """Return the text of the page."""
-    others = [package for package in catalogue.PACKAGES if package not in catalogue.OF_OBJECTS]
+    """Render the reference page as Markdown."""
+    other_packages = [package for package in catalogue.PACKAGES if package not in catalogue.OF_OBJECTS]
     parts = [_INTRODUCTION]
-    for title, packages in ((_OF_OBJECTS, catalogue.OF_OBJECTS), (_OF_SCENARIOS, others)):
+    for title, packages in ((_OBJECTS_TITLE, catalogue.OF_OBJECTS), (_SCENARIOS_TITLE, other_packages)):
         topics = catalogue.by_topic(packages)
-        parts += (f"## {title}\n", "".join(f"* [{topic}](#{_anchor(topic)})\n" for topic in topics))
+        parts += (f"## {title}\n", "".join(f"* [{topic}](#{_make_anchor(topic)})\n" for topic in topics))
         for topic, rules in topics.items():
             parts.append(f"### {topic}\n")
-            if brief := [rule for rule in rules if not rule.failing]:
-                parts.append("".join(["| reason | means | to do |\n|---|---|---|\n", *map(_row, brief)]))
-            parts += (_section(rule) for rule in rules if rule.failing)
+            if short_rules := [rule for rule in rules if not rule.failing]:
+                parts.append(
+                    "".join(["| reason | means | to do |\n|---|---|---|\n", *map(_format_row, short_rules)])
+                )
+            parts += (_format_section(rule) for rule in rules if rule.failing)
     return "\n".join((*parts, _format_repository_checks()))
 
 
@@ -95,20 +97,20 @@ def _format_repository_checks() -> str:
     return "".join(("## Repository checks\n\n| rule | requirement | known issues |\n|---|---|---|\n", *rows))
 
 
-def _anchor(heading: str) -> str:
+def _make_anchor(heading: str) -> str:
     return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
 
 
-def _section(rule: Rule) -> str:
-    items = "".join(f"* {label}: {words}\n" for label, words in facts(rule).items())
+def _format_section(rule: Rule) -> str:
+    items = "".join(f"* {label}: {value}\n" for label, value in facts(rule).items())
     return f"#### {rule.reason}\n\n{rule.summary}\n\n{items}"
 
 
-def _row(rule: Rule) -> str:
-    """A rule without examples, whose scenario says what is expected."""
+def _format_row(rule: Rule) -> str:
+    """Format a rule without examples as a table row. Its scenario documents the expected behaviour."""
     notable = facts(rule).items() - {("Level", "problem"), ("To do", rule.remediation)}
-    means = " ".join([rule.summary, *(f"{label}: {words}." for label, words in sorted(notable))])
-    cells = (cell.replace("|", r"\|") for cell in (f"`{rule.reason}`", means, rule.remediation))
+    meaning = " ".join([rule.summary, *(f"{label}: {value}." for label, value in sorted(notable))])
+    cells = (cell.replace("|", r"\|") for cell in (f"`{rule.reason}`", meaning, rule.remediation))
     return f"| {' | '.join(cells)} |\n"
 
 

@@ -1,4 +1,4 @@
-"""The rules, for ``check --rules`` and ``explain REASON``."""
+"""Lists and explains rules, for ``check --rules`` and ``explain REASON``."""
 
 from __future__ import annotations
 
@@ -17,60 +17,64 @@ from clusterspec.text import listed as in_a_list
 def listed(expectations: Expectations) -> Answer:
     """Return a line for each rule, under its topic."""
     lines: list[str] = []
-    every = catalogue.all_rules()
-    disabled = {rule for rule in every.values() if expectations.is_disabled(rule.reason, rule)}
-    width = max(map(len, every))
+    all_rules = catalogue.all_rules()
+    disabled = {rule for rule in all_rules.values() if expectations.is_disabled(rule.reason, rule)}
+    width = max(map(len, all_rules))
     for topic, rules in catalogue.by_topic().items():
         lines += ("", topic)
         for rule in rules:
             level = "off" if rule in disabled else reference.level_of(rule)
             lines.append(f"  {rule.reason:<{width}}  {level:<9}  {rule.summary}")
     lines += ("", "`clusterspec explain REASON` has examples and what to do.")
-    data = [{**_document(rule), "disabled": rule in disabled} for rule in every.values()]
+    data = [{**_serialize_rule(rule), "disabled": rule in disabled} for rule in all_rules.values()]
     return Answer("\n".join(lines[1:]), {"rules": data})
 
 
 def explanation(reason: str) -> Answer | None:
-    """Return all that is declared of each rule whose findings have or had a reason; None if there is none.
+    """Explain every rule that reports, or used to report, a reason. Return None if there is none.
 
-    Its case does not count, but a word in lower case is the id of something else.
+    Matching ignores case, except that an all-lowercase word is treated as another kind of id.
     """
     if reason.islower():
         return None
-    rules = [*dict.fromkeys((*catalogue.called(reason), *_quoting(reason)))]
+    rules = [*dict.fromkeys((*catalogue.called(reason), *_find_generic_rules(reason)))]
     if not rules:
         return None
     first, *others = rules
-    parts = ["\n".join(filter(None, (_relation(reason, rule), *_lines(rule)))) for rule in rules]
-    return Answer("\n\n".join(parts), {**_document(first), "other_rules": [*map(_document, others)]})
+    parts = [
+        "\n".join(filter(None, (_describe_relation(reason, rule), *_format_rule(rule)))) for rule in rules
+    ]
+    return Answer(
+        "\n\n".join(parts), {**_serialize_rule(first), "other_rules": [*map(_serialize_rule, others)]}
+    )
 
 
 def if_quoted(reason: str) -> str:
-    """Return what to add to the error for an unknown word that a product may have written; "" for another."""
+    """Return a hint for an unknown reason that may come from a product's own status, or else ""."""
     if not may_be_quoted(reason):
         return ""
     rules = in_a_list([*(rule.reason for rule in QUOTING), "AlertFiring"])
-    return f"\nA finding may have a product's own word, or the name of an alert. Its rule is one of {rules}."
+    return f"\nA reason may also come from an object's status or an alert name. Its rule is one of {rules}."
 
 
-def _quoting(reason: str) -> tuple[Rule, ...]:
-    """The general rules come in only for a word that no rule has."""
+def _find_generic_rules(reason: str) -> tuple[Rule, ...]:
+    """Return the generic rules that can pass a reason through, unless a specific rule has that reason."""
     return () if catalogue.rule_of(reason) else quoting(reason)
 
 
-def _relation(reason: str, rule: Rule) -> str:
+def _describe_relation(reason: str, rule: Rule) -> str:
     if reason.lower() == rule.reason.lower():
         return ""
     if reason.lower() in map(str.lower, rule.former_reasons):
         return f"Earlier releases printed {reason} for this rule:"
-    return f"{reason} is a product's own word, which this rule quotes:"
+    return f"{reason} is reported by the product itself, and is covered by this rule:"
 
 
-def _lines(rule: Rule) -> list[str]:
+def _format_rule(rule: Rule) -> list[str]:
     return [f"{rule.reason}: {rule.summary}", *Style.of(sys.stdout).fields(reference.facts(rule))]
 
 
-def _document(rule: Rule) -> dict[str, object]:
+def _serialize_rule(rule: Rule) -> dict[str, object]:
     return {
         "reason": rule.reason,
         "summary": rule.summary,

@@ -1,4 +1,4 @@
-"""Runs the specification by pytest in this process, from any folder, and turns its judgement into a ``Status``."""
+"""Runs pytest in this process, from any directory, and converts its result into a ``Status``."""
 
 from __future__ import annotations
 
@@ -15,14 +15,15 @@ from clusterspec import suites
 from clusterspec.cli.output import Answer, Failure, Status
 from clusterspec.cli.verdict import status_of
 
-_PASSED = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
+_FORWARDED_OPTIONS = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
 
 
 @dataclass(frozen=True, slots=True)
 class Ended:
-    """A run that has ended.
+    """The result of a pytest session.
 
-    folder: where it is saved, if it is. results: its ``results.json``, if it began. pinned: what ``--pin`` wrote.
+    ``folder`` is where the run was saved, if it was. ``results`` is its ``results.json``, if the run started.
+    ``pinned`` describes what ``--pin`` wrote.
     """
 
     status: Status
@@ -34,20 +35,20 @@ class Ended:
 
     @property
     def answer(self) -> Answer:
-        """For a command that has nothing to add to pytest's output."""
+        """The command result, for commands that add nothing to pytest's output."""
         page = {"report": str(self.folder / "index.html")} if self.folder else {}
         return Answer(data={**self.results, **page}, status=self.status)
 
     @property
     def short_answer(self) -> Answer:
-        """With only the causes and next steps."""
+        """The command result for ``--short``, with only the root causes and next steps."""
         page = {"report": str(self.folder / "index.html")} if self.folder else {}
         return Answer(data={**self.results.get("brief", {}), **page}, status=self.status, compact=True)
 
 
-def options_of(given: argparse.Namespace) -> list[str]:
-    """The shared options of a command line, as those of pytest."""
-    values = {name: getattr(given, name, None) for name in _PASSED}
+def options_of(args: argparse.Namespace) -> list[str]:
+    """Translate the shared command-line options into pytest options."""
+    values = {name: getattr(args, name, None) for name in _FORWARDED_OPTIONS}
     return [f"--{name.replace('_', '-')}={value}" for name, value in values.items() if value is not None]
 
 
@@ -60,16 +61,16 @@ def run(arguments: Sequence[str], *, cache: Path | None = None, plugins: Sequenc
         Failure: the run is refused, or an option or a file is wrong.
 
     """
-    watcher = _Watcher()
-    caching = ("-o", f"cache_dir={cache}") if cache else suites.NO_CACHE
-    code = pytest.main([*suites.pytest_options(), *caching, *arguments], plugins=[watcher, *plugins])
-    status = watcher.status or _status(code, watcher.results)
+    collector = _ResultCollector()
+    cache_options = ("-o", f"cache_dir={cache}") if cache else suites.NO_CACHE
+    code = pytest.main([*suites.pytest_options(), *cache_options, *arguments], plugins=[collector, *plugins])
+    status = collector.status or _get_exit_status(code, collector.results)
     is_empty = code == pytest.ExitCode.NO_TESTS_COLLECTED
-    return Ended(status, watcher.folder, watcher.results, watcher.pinned, is_empty)
+    return Ended(status, collector.folder, collector.results, collector.pinned, is_empty)
 
 
-def _status(code: int, results: dict[str, Any]) -> Status:
-    """The status of a run that was neither refused nor interrupted, by pytest's exit code and its judgement."""
+def _get_exit_status(code: int, results: dict[str, Any]) -> Status:
+    """Derive the status of a run that was not refused or interrupted from pytest's exit code and results."""
     if code == pytest.ExitCode.OK:
         return Status.OK
     if code in {pytest.ExitCode.USAGE_ERROR, pytest.ExitCode.NO_TESTS_COLLECTED}:
@@ -80,8 +81,8 @@ def _status(code: int, results: dict[str, Any]) -> Status:
     return (status_of(results) or Status.RED) if results.get("scenarios") else Status.USAGE
 
 
-class _Watcher:
-    """A plugin that keeps what the run has found: with ``--no-report`` its folder is gone when pytest returns."""
+class _ResultCollector:
+    """A plugin that captures the results, because ``--no-report`` deletes them before pytest returns."""
 
     def __init__(self) -> None:
         self.folder: Path | None = None
@@ -109,7 +110,7 @@ class _Watcher:
         if config.stash.get(target.REFUSED, False):
             self.status = Status.REFUSED
         self.pinned = config.stash.get(pins.WRITTEN, self.pinned)
-        chosen = config.stash.get(options.SETTINGS, None)
-        if chosen is not None and (file := chosen.folder / store.RESULTS_FILE).is_file():
+        settings = config.stash.get(options.SETTINGS, None)
+        if settings is not None and (file := settings.folder / store.RESULTS_FILE).is_file():
             self.results = json.loads(file.read_bytes())
-            self.folder = chosen.folder if chosen.keeps_report else None
+            self.folder = settings.folder if settings.keeps_report else None

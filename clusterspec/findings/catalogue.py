@@ -1,7 +1,7 @@
-"""All rules, found where they are declared: ``NAME = Rule("Reason", …)`` at the top level of a module.
+"""Discovers all rules from their top-level declarations: ``NAME = Rule("Reason", …)``.
 
-The sources are searched, and only those modules are imported whose rules are asked for. So no list names the rules,
-and `clusterspec check` loads no probe or step to look up a reason.
+The source files are scanned as text, and a module is imported only when one of its rules is requested. No central
+list is needed, and `clusterspec check` can look up a reason without loading probes or steps.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ from clusterspec.findings import slugs
 from clusterspec.findings.rule import Rule
 
 OF_OBJECTS = ("findings", "health")
-"""The packages whose rules a snapshot decides, without a request or a step."""
+"""The packages whose rules need only a snapshot, and no request or step."""
 PACKAGES = (
     *OF_OBJECTS,
     *("diagnosis", "tracing", "websites", "changes", "reports"),
     *("probes", "applications", "resources", "drills", "steps", "fixtures"),
 )
-"""All that may declare rules, in the order of the manual."""
+"""All packages that may declare rules, in the order of the manual."""
 _DECLARATION = re.compile(r'^([A-Z][A-Z0-9_]*) = Rule\(\s*"(\w+)".*\n(?: .*\n)*', re.MULTILINE)
 _TITLE = re.compile(r"[:.](?:\s|$)")
 
@@ -42,47 +42,47 @@ class _Declaration:
 
 
 @cache
-def _in_package(package: str) -> tuple[_Declaration, ...]:
-    found: list[_Declaration] = []
+def _scan_package(package: str) -> tuple[_Declaration, ...]:
+    declarations: list[_Declaration] = []
     for folder, folders, files in os.walk(paths.PACKAGE / package):
         folders[:] = sorted(name for name in folders if Path(folder, name, "__init__.py").is_file())
         for file in (Path(folder, name) for name in sorted(files) if name.endswith(".py")):
             if b" = Rule(" in (source := file.read_bytes()):
                 module = ".".join(file.relative_to(paths.PACKAGE.parent).with_suffix("").parts)
                 matches = _DECLARATION.finditer(source.decode())
-                found += (_Declaration(module, match[1], match[2], match[0]) for match in matches)
-    return tuple(found)
+                declarations += (_Declaration(module, match[1], match[2], match[0]) for match in matches)
+    return tuple(declarations)
 
 
-def _declarations(packages: Iterable[str] = PACKAGES) -> Iterator[_Declaration]:
-    return (declaration for package in packages for declaration in _in_package(package))
+def _iter_declarations(packages: Iterable[str] = PACKAGES) -> Iterator[_Declaration]:
+    return (declaration for package in packages for declaration in _scan_package(package))
 
 
 def reasons() -> list[str]:
-    """Return the reason of every rule. It imports none."""
-    return [declaration.reason for declaration in _declarations()]
+    """Return the reason of every rule, without importing any rule's module."""
+    return [declaration.reason for declaration in _iter_declarations()]
 
 
 @cache
 def all_rules() -> Mapping[str, Rule]:
-    """Return the rules by their reason. Raises ValueError if two have the same."""
-    first: dict[str, _Declaration] = {}
-    for declaration in _declarations():
-        if (other := first.setdefault(declaration.reason, declaration)) is not declaration:
+    """Return all rules, keyed by reason. Raises ValueError if two rules share a reason."""
+    by_reason: dict[str, _Declaration] = {}
+    for declaration in _iter_declarations():
+        if (other := by_reason.setdefault(declaration.reason, declaration)) is not declaration:
             raise ValueError(f"{other.module} and {declaration.module} both declare {declaration.reason}")
-    return {reason: declaration.rule() for reason, declaration in first.items()}
+    return {reason: declaration.rule() for reason, declaration in by_reason.items()}
 
 
 @cache
 def about_objects() -> Mapping[str, Rule]:
-    """Return the rules that a snapshot decides, by their reason."""
-    return {declaration.reason: declaration.rule() for declaration in _declarations(OF_OBJECTS)}
+    """Return the rules that need only a snapshot, keyed by reason."""
+    return {declaration.reason: declaration.rule() for declaration in _iter_declarations(OF_OBJECTS)}
 
 
 def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
-    """Return the rules of each folder, under its docstring up to the first colon or full stop."""
+    """Group the rules by package. The title is the package docstring up to the first colon or full stop."""
     topics: dict[str, tuple[Rule, ...]] = {}
-    for declaration in _declarations(packages):
+    for declaration in _iter_declarations(packages):
         folder = importlib.import_module(declaration.module.rpartition(".")[0])
         title = _TITLE.split(folder.__doc__ or folder.__name__)[0]
         topics[title] = (*topics.get(title, ()), declaration.rule())
@@ -91,12 +91,12 @@ def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
 
 @cache
 def rule_of(reason: str) -> Rule | None:
-    """Return the rule that has this reason; else one about objects that quotes it."""
-    for declaration in _declarations():
+    """Return the rule with this reason, or else a snapshot rule that lists it in ``own_reasons``."""
+    for declaration in _iter_declarations():
         if declaration.reason == reason:
             return declaration.rule()
-    naming = (declaration.rule() for declaration in _naming(reason, OF_OBJECTS))
-    return next((rule for rule in naming if reason in rule.own_reasons), None)
+    candidates = (declaration.rule() for declaration in _find_mentions(reason, OF_OBJECTS))
+    return next((rule for rule in candidates if reason in rule.own_reasons), None)
 
 
 def rule_of_slug(slug: str) -> Rule | None:
@@ -119,19 +119,21 @@ def list_repository_checks() -> list[str]:
 
 
 def former_reasons(reason: str) -> tuple[str, ...]:
-    """Return the reasons under which releases printed the findings that have this one."""
-    renamed = (declaration for declaration in _declarations() if "former_reasons" in declaration.source)
-    return next((found.rule().former_reasons for found in renamed if found.reason == reason), ())
+    """Return the names that earlier releases used for a reason."""
+    renamed = (declaration for declaration in _iter_declarations() if "former_reasons" in declaration.source)
+    return next((candidate.rule().former_reasons for candidate in renamed if candidate.reason == reason), ())
 
 
 def called(word: str) -> list[Rule]:
-    """Return the rules whose findings have or had this reason, in any case; first the one that is named so."""
+    """Return the rules that report or used to report a reason, ignoring case. An exact name comes first."""
     word = word.lower()
-    rules = (declaration.rule() for declaration in _naming(word, PACKAGES))
-    named = (rule for rule in rules if word in map(str.lower, rule.names))
-    return sorted(named, key=lambda rule: rule.reason.lower() != word)
+    rules = (declaration.rule() for declaration in _find_mentions(word, PACKAGES))
+    matches = (rule for rule in rules if word in map(str.lower, rule.names))
+    return sorted(matches, key=lambda rule: rule.reason.lower() != word)
 
 
-def _naming(word: str, packages: Iterable[str]) -> Iterator[_Declaration]:
+def _find_mentions(word: str, packages: Iterable[str]) -> Iterator[_Declaration]:
     literal = f'"{word.lower()}"'
-    return (declaration for declaration in _declarations(packages) if literal in declaration.source.lower())
+    return (
+        declaration for declaration in _iter_declarations(packages) if literal in declaration.source.lower()
+    )

@@ -1,4 +1,4 @@
-"""Run the specification without a person, as `clusterspec nightly` does: python -m nightly --inventory=FILE.
+"""Run the specification unattended, as `clusterspec nightly` does: python -m nightly --inventory=FILE.
 
 Exit status: 0 green, 1 red, 2 unknown, 3 refused. docs/nightly.md explains it.
 """
@@ -33,46 +33,44 @@ def main(
     provide: Callable[[Inventory, Options], Provider] = provider_for,
 ) -> int:
     """Run one command; return its exit status. root: the checkout whose specification runs."""
-    given = _arguments(root, arguments)
+    args = _arguments(root, arguments)
     command.prepare()
     try:
-        described = load(given.inventory)
-        inventory = with_fixed_context(described)
+        original_inventory = load(args.inventory)
+        inventory = with_fixed_context(original_inventory)
         refuse_outside_its_lab(inventory)
         provider = provide(inventory, Options())
     except Problem as problem:
         print(f"error: {problem}", file=sys.stderr)
         return Outcome.UNKNOWN
-    order = Order(
+    config = Order(
         inventory=inventory,
-        file=given.inventory.absolute(),
-        tier=given.tier,
-        out=given.run_dir.absolute(),
+        file=args.inventory.absolute(),
+        tier=args.tier,
+        out=args.run_dir.absolute(),
         root=root,
         provider=provider,
-        confirmed=given.confirm_target,
-        shard=given.shard,
-        implicit_context=not described.names_cluster,
+        confirmed=args.confirm_target,
+        shard=args.shard,
+        implicit_context=not original_inventory.names_cluster,
     )
-    if not given.test_channels:
-        ignoring.make(order.out)
+    if not args.test_channels:
+        ignoring.make(config.out)
     with trust_ca(inventory.cluster.ca_file):
-        if given.gate:
-            return gate.run(own_pins.used(order, making=False), given.gate).status
-        return command.run(order, test=given.test_channels, first=given.first_heartbeat).status
+        if args.gate:
+            return gate.run(own_pins.used(config, making=False), args.gate).status
+        return command.run(config, test=args.test_channels, first=args.first_heartbeat).status
 
 
 def _arguments(root: Path, arguments: list[str] | None) -> argparse.Namespace:
-    """The command line, with the one inventory, shard and folder that this process has by its index."""
+    """Parse the command line, and select this process's inventory, shard and run folder by its index."""
     parser = _parser(root)
-    given = parser.parse_args(arguments)
+    args = parser.parse_args(arguments)
     try:
-        given.inventory, given.shard, given.run_dir = command.chosen(
-            given.inventory, given.shard, given.run_dir
-        )
-    except ValueError as wrong:
-        parser.error(str(wrong))
-    return given
+        args.inventory, args.shard, args.run_dir = command.chosen(args.inventory, args.shard, args.run_dir)
+    except ValueError as error:
+        parser.error(str(error))
+    return args
 
 
 def _parser(root: Path) -> argparse.ArgumentParser:
@@ -93,14 +91,14 @@ def _parser(root: Path) -> argparse.ArgumentParser:
         dest="tier",
         choices=PROFILES,
         default="conformance",
-        help="the scenarios (conformance)",
+        help="the scenarios to run (default: conformance)",
     )
     parser.add_argument(
         "--run-dir",
         type=Path,
         default=root / "reports/out",
         metavar="FOLDER",
-        help="the folder of saved runs (reports/out)",
+        help="the folder of saved runs (default: reports/out)",
     )
     parser.add_argument(
         "--confirm-target",
@@ -108,22 +106,22 @@ def _parser(root: Path) -> argparse.ArgumentParser:
         help="name of a cluster, other than the lab, that may be disrupted",
     )
     parser.add_argument(
-        "--gate", choices=gate.STEPS, help="run before and after an upgrade; the difference decides"
+        "--gate", choices=gate.STEPS, help="run before and after an upgrade, and compare the results"
     )
     parser.add_argument(
         "--shard",
         type=command.shard,
         metavar="I/N@NIGHT",
-        help="run one of N parts of the scenarios; 0/N waits for the others and ends the night. NIGHT: any name that "
-        "only these processes have",
+        help="run shard I of N; shard 0 waits for the others, merges their results and reports them. "
+        "NIGHT is any name that is unique to this nightly run",
     )
     parser.add_argument(
-        "--test-channels", action="store_true", help="only send a test message by each channel"
+        "--test-channels", action="store_true", help="only send a test message to each notification channel"
     )
     parser.add_argument(
         "--first-heartbeat",
         action="store_true",
-        help="only try the cluster and each channel, and send a heartbeat",
+        help="only test access to the cluster and each channel, and send a heartbeat",
     )
     return parser
 

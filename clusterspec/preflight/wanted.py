@@ -1,6 +1,7 @@
-"""The programs that scenarios need, each with what uses it.
+"""The external programs that scenarios require.
 
-A use is a fixture by name, or a need such as `program=tcpdump`, as `fixtures/needs.py` writes them.
+Each program's ``uses`` lists the fixture names or needs (such as `program=tcpdump`) that depend on it, as exported by
+`fixtures/needs.py`.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from clusterspec.inventory import Inventory, VantageName
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """A program at a vantage point. when: whether this inventory needs it."""
+    """A program required at a vantage point. ``when`` says whether an inventory needs it."""
 
     name: str
     place: VantageName
@@ -22,7 +23,7 @@ class Program:
     when: Callable[[Inventory], bool] = lambda _inventory: True
 
 
-def _program(
+def _define_program(
     name: str,
     place: VantageName,
     uses: str,
@@ -34,24 +35,24 @@ def _program(
 
 _BROWSERS = "_browsers"
 PROGRAMS = (
-    _program("kubectl", "workstation", "in_pod on_node at_node pod_on program=kubectl"),
-    _program(
+    _define_program("kubectl", "workstation", "in_pod on_node at_node pod_on program=kubectl"),
+    _define_program(
         "talosctl",
         "workstation",
         "services_on talos-nodes",
         when=lambda inventory: inventory.node.services == "talos",
     ),
-    _program("chromium", "workstation", _BROWSERS),
-    _program(
+    _define_program("chromium", "workstation", _BROWSERS),
+    _define_program(
         "certutil",
         "workstation",
         _BROWSERS,
         "libnss3-tools",
         lambda inventory: inventory.public_roots is not None,
     ),
-    _program("git", "workstation", "program=git"),
-    _program("testssl", "internet", "program=testssl", "testssl.sh"),
-    _program("zonemaster-cli", "internet", "program=zonemaster-cli"),
-    _program("ip", "vps", "program=ip", "iproute2"),
-    _program("tcpdump", "vps", "program=tcpdump"),
+    _define_program("git", "workstation", "program=git"),
+    _define_program("testssl", "internet", "program=testssl", "testssl.sh"),
+    _define_program("zonemaster-cli", "internet", "program=zonemaster-cli"),
+    _define_program("ip", "vps", "program=ip", "iproute2"),
+    _define_program("tcpdump", "vps", "program=tcpdump"),
 )

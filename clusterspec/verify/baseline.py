@@ -1,4 +1,4 @@
-"""Chooses the run that a change is compared with, so that the same question gets the same answer twice."""
+"""Chooses the baseline run for a change, so that repeating a verification gives the same result."""
 
 from __future__ import annotations
 
@@ -16,16 +16,15 @@ from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import COMPARED_WITH, DECIDED, NO_RUN, VERIFIED, Earlier, of_cluster, uid_of
 from clusterspec.verify.revision import Target
 
-_MOST_RUNS = 60
+_MAX_RUNS = 60
 
 
 class Baseline:
-    """The last run from before the target was tried.
+    """Selects the last run from before the cluster attempted the target commit.
 
-    Without a target it is the last run of all. If that is a verification, and no object has changed since, it is the
-    run that this was compared with.
-
-    before: the run from just before a command; then nothing is chosen.
+    Without a target, the baseline is the newest run. If that run is a verification and no object has changed since,
+    its baseline is reused.
+    ``before`` is the run from just before a verified command. If given, it is the baseline.
     """
 
     def __init__(self, out: Path, cluster: str, target: Target | None, before: Earlier | None = None) -> None:
@@ -33,59 +32,70 @@ class Baseline:
         self._earlier, self._is_chosen = before, before is not None
 
     def compare(self, snapshot: Snapshot, now: Fingerprint) -> Comparison:
-        """Return the comparison of a look with it."""
+        """Compare a snapshot with the baseline run."""
         if not self._is_chosen:
-            self._earlier, self._is_chosen = self._chosen(snapshot, now), True
+            self._earlier, self._is_chosen = self._choose_baseline(snapshot, now), True
         target = self._target
         committed = target.history.committed(target.commit) if target else ""
         return Comparison(self._earlier, now, is_of_a_commit=target is not None, committed=committed)
 
-    def _chosen(self, snapshot: Snapshot, now: Fingerprint) -> Earlier | None:
-        candidates = self._candidates(snapshot)
+    def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> Earlier | None:
+        candidates = self._iter_candidates(snapshot)
         if target := self._target:
-            return next((found for found in candidates if not _has_tried(found, target)), None)
+            return next((candidate for candidate in candidates if not _has_tried(candidate, target)), None)
         last = next(candidates, None)
         if last is None or COMPARED_WITH not in last.run.facts or not _is_same(last.fingerprint, now):
             return last
-        named = str(last.run.facts[COMPARED_WITH])
+        baseline_id = str(last.run.facts[COMPARED_WITH])
         return (
-            None if named == NO_RUN else next((found for found in candidates if found.run.id <= named), None)
+            None
+            if baseline_id == NO_RUN
+            else next((candidate for candidate in candidates if candidate.run.id <= baseline_id), None)
         )
 
-    def _candidates(self, snapshot: Snapshot) -> Iterator[Earlier]:
-        """Yield the runs that have judged the objects, the newest first."""
+    def _iter_candidates(self, snapshot: Snapshot) -> Iterator[Earlier]:
+        """Yield the saved runs that checked this cluster's objects, newest first."""
         uid = uid_of(snapshot)
-        folders = store.folders(self._out)[:_MOST_RUNS]
-        for place, folder in enumerate(folders):
+        folders = store.folders(self._out)[:_MAX_RUNS]
+        for index, folder in enumerate(folders):
             run = of_cluster(folder, uid, self._cluster)
-            if run and run.namespace in {"", snapshot.namespace} and _has_judged_objects(run):
+            if run and run.namespace in {"", snapshot.namespace} and _has_checked_objects(run):
                 fingerprint = changes.of_run(folder)
                 yield Earlier(
-                    run, fingerprint, (*_of_same_state(folders[:place], fingerprint), *folders[place:])
+                    run,
+                    fingerprint,
+                    (*_find_runs_with_same_state(folders[:index], fingerprint), *folders[index:]),
                 )
 
 
-def _has_judged_objects(run: Run) -> bool:
-    """A cluster without any workload has nothing for that scenario to judge."""
+def _has_checked_objects(run: Run) -> bool:
+    """Whether a run checked workloads. This includes finding that the cluster has none."""
     results = (result for result in run.scenarios if result.id == SCENARIOS["workloads"].id)
     return any(result.verdict in {*DECIDED, Verdict.UNSUPPORTED} or result.not_judged for result in results)
 
 
-def _of_same_state(later: Sequence[Path], fingerprint: Fingerprint | None) -> list[Path]:
-    """Return the runs that follow one and have seen the same objects, such as the scenarios of a verification."""
+def _find_runs_with_same_state(later: Sequence[Path], fingerprint: Fingerprint | None) -> list[Path]:
+    """Return the subsequent runs that saw the same objects, such as a verification's scenario run."""
     return [*takewhile(lambda folder: _is_same(changes.of_run(folder), fingerprint), reversed(later))][::-1]
 
 
-def _is_same(one: Fingerprint | None, other: Fingerprint | None) -> bool:
-    return bool(one and other and one.revisions == other.revisions and not changes.differences(one, other))
+def _is_same(first: Fingerprint | None, second: Fingerprint | None) -> bool:
+    return bool(
+        first and second and first.revisions == second.revisions and not changes.differences(first, second)
+    )
 
 
 def _has_tried(earlier: Earlier, target: Target) -> bool:
-    """An Application that cannot read a commit names none."""
+    """Whether a run already included the target commit.
+
+    The run's own target is checked first, because an Application that cannot read a commit does not report it.
+    """
     if target.is_in(str(earlier.run.facts.get(VERIFIED, ""))):
         return True
     revisions = earlier.fingerprint.revisions if earlier.fingerprint else ()
     commits = {
-        changes.commit_of(word) for revision in revisions for word in (revision.applied, revision.attempted)
+        changes.commit_of(revision_name)
+        for revision in revisions
+        for revision_name in (revision.applied, revision.attempted)
     }
     return any(map(target.is_in, commits))

@@ -1,4 +1,4 @@
-"""Runs the command of a verification in the cluster that is verified."""
+"""Runs the command given to ``clusterspec verify``, making sure that it targets the verified cluster."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning.guard import contexts, isolation
 from clusterspec.provisioning.guard.contexts import Command, Identities
 
-_OF_THIS_PROCESS = ("/dev/fd/", "/dev/stdin", "/proc/")
+_PROCESS_LOCAL_PATHS = ("/dev/fd/", "/dev/stdin", "/proc/")
 _WORKSTATION = LocalVantage("workstation")
 
 
@@ -23,7 +23,7 @@ def require_same_cluster(words: Sequence[str], access: Kubeconfig, environment: 
 
 
 def require_current_cluster(access: Kubeconfig, inventory: Path) -> None:
-    """Raise ``Problem`` if kubectl would reach another cluster than an inventory that the user has not named."""
+    """Raise ``Problem`` if kubectl's current cluster differs from an implicitly loaded inventory's."""
     current = contexts.read_context(Command((), os.environ, Path.cwd()).resolve_paths())
     if current and not Identities(_WORKSTATION).is_same_cluster(current, access):
         raise Problem(
@@ -40,7 +40,7 @@ def query_identity(access: Kubeconfig) -> str | None:
 
 
 def run(words: Sequence[str], access: Kubeconfig, identity: str | None = None) -> str:
-    """Run a command with a kubeconfig that holds only this cluster; return how it has failed, or "".
+    """Run a command with a kubeconfig that holds only this cluster. Return its error, or "" on success.
 
     Raises:
         Problem: the cluster does not have this identity, or the command selects another cluster.
@@ -56,13 +56,15 @@ def run(words: Sequence[str], access: Kubeconfig, identity: str | None = None) -
     overrides = [
         context for context in _check_overrides(command, access, identities) if context.files == access.files
     ]
-    files = [file for file in access.files if file.is_file() and not str(file).startswith(_OF_THIS_PROCESS)]
+    files = [
+        file for file in access.files if file.is_file() and not str(file).startswith(_PROCESS_LOCAL_PATHS)
+    ]
     with isolation.isolate(
         command, files, [access, *overrides, *identities.find_aliases(access)]
     ) as environment:
         status = subprocess.run(words, check=False, env=environment).returncode
-    ended = f"was killed by signal {-status}" if status < 0 else f"has failed with status {status}"
-    return f"{Path(words[0]).name} {ended}" if status else ""
+    failure = f"was killed by signal {-status}" if status < 0 else f"has failed with status {status}"
+    return f"{Path(words[0]).name} {failure}" if status else ""
 
 
 def _check_overrides(command: Command, access: Kubeconfig, identities: Identities) -> list[Kubeconfig]:
@@ -73,6 +75,6 @@ def _check_overrides(command: Command, access: Kubeconfig, identities: Identitie
                 f"{setting} leads {Path(command.words[0]).name} to the context {other.context} "
                 f"({other.server}), but the context {access.context} ({access.server}) would be verified, "
                 "and the two do not report the same cluster identity",
-                "name the cluster only before --, by --context or --kubeconfig: the command gets it too",
+                "name the cluster only before --, with --context or --kubeconfig; the command inherits it",
             )
     return [context for _, context in overrides]

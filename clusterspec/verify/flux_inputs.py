@@ -1,4 +1,4 @@
-"""Which parts of a change go into each Kustomization and HelmRelease."""
+"""Works out which parts of a change affect each Kustomization and HelmRelease."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ from clusterspec.verify.flux_sources import Lag, Progress, Way
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """What a consumer takes from its source.
+    """The files that a Kustomization or HelmRelease takes from its source.
 
-    changed: by each way from the commit's repository, the changed files. reading: None if it is not known, or if some
-    of it comes from another repository.
+    ``changed`` pairs each source chain from the commit's repository with its changed files. ``reading`` holds all
+    input files, or None if they are unknown or partly come from another repository.
     """
 
     changed: tuple[tuple[Way, Files], ...] = ()
@@ -32,13 +32,13 @@ class Content:
 
     @property
     def files(self) -> Files:
-        """Those of all ways."""
+        """The changed files of all source chains."""
         return together(files for _, files in self.changed)
 
     @property
     def ways(self) -> list[Way]:
-        """Those by which the change may come."""
-        return [way for way, files in self.changed if files != NOTHING]
+        """The source chains through which the change may arrive."""
+        return [chain for chain, files in self.changed if files != NOTHING]
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,62 +52,70 @@ class Setting:
 
 
 class Inputs:
-    """Of one look at the cluster."""
+    """The changed inputs of the Flux objects in one snapshot."""
 
     def __init__(self, snapshot: Snapshot, change: Change, progress: Progress) -> None:
         self.snapshot, self.change, self.progress = snapshot, change, progress
 
     @cached_property
     def contents(self) -> dict[Ref, Content]:
-        """That of each Kustomization."""
-        every = {ref: flux.Kustomization(item) for ref, item in self.snapshot.of("Kustomization").items()}
-        return {ref: self.content(one.source, (one.path, *one.components)) for ref, one in every.items()}
+        """The source content of each Kustomization."""
+        kustomizations = {
+            ref: flux.Kustomization(item) for ref, item in self.snapshot.of("Kustomization").items()
+        }
+        return {
+            ref: self.content(kustomization.source, (kustomization.path, *kustomization.components))
+            for ref, kustomization in kustomizations.items()
+        }
 
     def content(self, source: Ref, places: Sequence[str]) -> Content:
-        """Return what these folders and files of a source have of the change."""
-        every = [*flux_sources.ways(self.snapshot, source)]
-        own = [way for way in every if self.progress.standing(way.links[0]) != "foreign"]
-        if not own:
+        """Return the part of the change that affects these folders and files of a source."""
+        all_chains = [*flux_sources.ways(self.snapshot, source)]
+        own_chains = [chain for chain in all_chains if self.progress.standing(chain.links[0]) != "foreign"]
+        if not own_chains:
             return Content()
-        routes = tuple(way.route for way in own)
+        routes = tuple(chain.route for chain in own_chains)
         reading = self.change.reading(tuple(places), routes)
-        if reading and not reading.files and len(own) < len(every):
-            # What another repository's kustomization takes of them cannot be read.
+        if reading and not reading.files and len(own_chains) < len(all_chains):
+            # The kustomization is in another repository and cannot be read, so assume that it uses every file.
             reading = self.change.reading((".",), routes, whole=True)
         # Which folder of a repository has been packed into an OCI artifact is not recorded.
-        is_packed = any(way.links[0].kind != "GitRepository" for way in own)
+        is_packed = any(chain.links[0].kind != "GitRepository" for chain in own_chains)
         if reading is None or (is_packed and not (reading.files and places[0].strip("./"))):
-            known = (way for way in own if self.progress.standing(way.links[0]) != "elsewhere")
-            return Content(tuple((way, None) for way in known))
-        return Content(tuple(zip(own, reading.changed, strict=True)), reading if own == every else None)
+            known = (chain for chain in own_chains if self.progress.standing(chain.links[0]) != "elsewhere")
+            return Content(tuple((chain, None) for chain in known))
+        return Content(
+            tuple(zip(own_chains, reading.changed, strict=True)),
+            reading if own_chains == all_chains else None,
+        )
 
     def lag(self, content: Content) -> Lag | None:
-        """Return where the change stands still on its way to a consumer."""
+        """Return where the change is delayed on its way to a consumer, if anywhere."""
         lags = [*filter(None, map(self.progress.lag, content.ways))]
         return min(lags, key=lambda lag: lag[0] != "held", default=None)
 
     def redeclared(self, ref: Ref) -> Files:
-        """Return the files by which the change has edited the specification of an object, unless only to suspend it."""
-        found = self._edit(ref)
-        return found.files if found.keys - {"suspend"} else NOTHING
+        """Return the files in which the change edited an object's spec, ignoring ``spec.suspend``."""
+        object_edit = self._find_edit(ref)
+        return object_edit.files if object_edit.keys - {"suspend"} else NOTHING
 
     def of_sources(self, source: Ref) -> tuple[Files, Lag | None]:
-        """Return the files by which it has edited the sources of a consumer, and which of these has not acted."""
-        links = {link for way in flux_sources.ways(self.snapshot, source) for link in way.links}
+        """Return the files that edited a consumer's sources, and the first such source not yet reconciled."""
+        links = {link for chain in flux_sources.ways(self.snapshot, source) for link in chain.links}
         edited = {link: files for link in sorted(links) if (files := self.redeclared(link)) != NOTHING}
-        return together(edited.values()), next(self._unseen(edited), None)
+        return together(edited.values()), next(self._find_unreconciled(edited), None)
 
     def settings(self, named: Iterable[tuple[Ref, str]]) -> Iterator[Setting]:
-        """Yield those that the change has edited. named: each with the key that is read, or "" for all."""
+        """Yield the edited ConfigMaps and Secrets. ``named`` pairs each with the key in use, or "" for all."""
         for ref, key in named:
-            found = self._edit(ref)
-            if found.keys and (not key or not found.keys.isdisjoint({key, ANY})):
-                item, applier = self.snapshot.get(ref), self._applier(ref)
+            object_edit = self._find_edit(ref)
+            if object_edit.keys and (not key or not object_edit.keys.isdisjoint({key, ANY})):
+                item, applier = self.snapshot.get(ref), self._find_applier(ref)
                 # A user who may not list Secrets still sees when their Kustomization has changed something.
                 written = fields.last_write(item)[0] or flux.last_change(self.snapshot.get(applier or ref))
-                yield Setting(ref, found, text.moment(written), applier)
+                yield Setting(ref, object_edit, text.moment(written), applier)
 
-    def _unseen(self, edited: Iterable[Ref]) -> Iterator[Lag]:
+    def _find_unreconciled(self, edited: Iterable[Ref]) -> Iterator[Lag]:
         for ref in edited:
             source = flux.Source(self.snapshot.get(ref))
             if source.is_suspended:
@@ -115,14 +123,14 @@ class Inputs:
             elif source.has_failed and source.has_seen_its_spec:
                 yield "failed", f"{ref} fails with {source.ready.get('reason')}"
             elif source.item and not source.is_ready:
-                yield "behind", f"{ref} has not acted on its new specification yet"
+                yield "behind", f"{ref} has not reconciled its new spec yet"
 
-    def _edit(self, ref: Ref) -> Edit:
-        content = self.contents.get(self._applier(ref) or Ref("", "", ""), Content())
+    def _find_edit(self, ref: Ref) -> Edit:
+        content = self.contents.get(self._find_applier(ref) or Ref("", "", ""), Content())
         generated = content.reading.generated if content.reading else {}
         return edits.edit(self.change, ref, content.files or NOTHING, generated)
 
-    def _applier(self, ref: Ref) -> Ref | None:
+    def _find_applier(self, ref: Ref) -> Ref | None:
         return self._appliers.get(ref) or flux.applier(self.snapshot.get(ref))
 
     @cached_property

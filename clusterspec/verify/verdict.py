@@ -1,4 +1,4 @@
-"""The verdict on a change: red only for what is new, and green only if the cluster has settled."""
+"""Decides the verdict on a change: red only for new problems, green only if the cluster has settled."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from clusterspec.verify.revision import History, Target
 from clusterspec.verify.watch import Look
 
 _NAMES_SHOWN = 5
-_OF_A_WEBSITE = frozenset({"Host", "Name"})
+_WEBSITE_KINDS = frozenset({"Host", "Name"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,11 +36,11 @@ class Verification(Digest):
         compared_with: the id of the earlier run; "" without one.
         mended: the problems of the earlier run that are gone.
         still_there: the problems that the earlier run has too.
-        unrelated: those that it lacks, and that the change has not brought.
-        observed: what the verdict rests on, and what was left out.
-        has_settled: nothing was under way at the end.
-        pending: what was still under way at the end, and what has not applied the revision.
-        failed_command: how the command has failed; "" if it has not, or there was none.
+        unrelated: the problems that are not in the earlier run, but that the change did not cause.
+        observed: a summary of what was checked and what was skipped.
+        has_settled: whether all syncs and rollouts had finished at the end.
+        pending: the objects that were still in progress at the end, or did not apply the revision.
+        failed_command: the error of the verified command; "" if it succeeded or there was none.
 
     """
 
@@ -56,7 +56,7 @@ class Verification(Digest):
 
     @property
     def headline(self) -> str:
-        """Such as "1 new problem"."""
+        """The verdict in a few words, such as "1 new problem"."""
         if self.problems:
             return text.counted(len(self.problems), "new problem" if self.compared_with else "problem")
         if self.failed_command:
@@ -69,19 +69,19 @@ class Verification(Digest):
 
     @property
     def summary(self) -> str:
-        """One line, with the first cause."""
+        """The headline followed by the first cause."""
         first = next((entry.cause.statement for entry in (*self.problems, *self.unobserved)), "")
         return ": ".join(filter(None, (self.headline, first or next(iter(self.pending), ""))))
 
     def document(self) -> dict[str, Any]:
-        """Return the short form of a check, with the keys of a change."""
-        found = brief.document(self)
-        for shown, entry in zip(found["problems"], self.problems, strict=True):
+        """Return the JSON of ``check --short``, extended with the keys that describe the change."""
+        document = brief.document(self)
+        for problem, entry in zip(document["problems"], self.problems, strict=True):
             cause = entry.cause
-            own = {"change": cause.change, "commit": cause.commit, "revert": cause.revert}
-            shown.update((name, value) for name, value in own.items() if value)
+            change_keys = {"change": cause.change, "commit": cause.commit, "revert": cause.revert}
+            problem.update((name, value) for name, value in change_keys.items() if value)
         return {
-            **found,
+            **document,
             "revision": self.revision,
             "compared_with": self.compared_with,
             "mended": _names(self.mended),
@@ -92,13 +92,17 @@ class Verification(Digest):
         }
 
     def remarks(self) -> Iterator[str]:
-        """Yield the lines about what is not new."""
-        kinds = {"mended": self.mended, "still there": self.still_there, "not by this change": self.unrelated}
-        yield from (f"{words}: {'; '.join(_names(causes))}" for words, causes in kinds.items() if causes)
-        words = "not applied" if self.has_settled else "not settled"
-        yield from (f"{words}: {pending}" for pending in self.pending[:_NAMES_SHOWN])
+        """Yield the lines about resolved, pre-existing, unrelated and pending items."""
+        kinds = {
+            "resolved": self.mended,
+            "still there": self.still_there,
+            "not caused by this change": self.unrelated,
+        }
+        yield from (f"{label}: {'; '.join(_names(causes))}" for label, causes in kinds.items() if causes)
+        label = "not applied" if self.has_settled else "not settled"
+        yield from (f"{label}: {pending}" for pending in self.pending[:_NAMES_SHOWN])
         if rest := self.pending[_NAMES_SHOWN:]:
-            yield f"{words}: {len(rest):,} more"
+            yield f"{label}: {len(rest):,} more"
 
 
 def _names(causes: Sequence[Cause]) -> list[str]:
@@ -112,9 +116,10 @@ def _names(causes: Sequence[Cause]) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class Evidence:
-    """What a verdict rests on. digests: of the check, and of the run of scenarios if there was one.
+    """The inputs to a verdict.
 
-    starts: where the path of a scenario begins. left_out: the scenarios on the path of the change that were not run.
+    ``digests`` summarize the check and the scenario run, if any. ``starts`` returns the objects at which a scenario's
+    dependency path begins. ``left_out`` lists affected scenarios that were not run.
     """
 
     look: Look
@@ -128,26 +133,33 @@ class Evidence:
 
 
 def decide(evidence: Evidence) -> Verification:
-    """Return the verdict on a cluster that was waited for."""
-    look, target, failed_command = evidence.look, evidence.target, evidence.failed_command
-    found = compare(look.comparison, evidence.digests, evidence.scenarios, look.pending)
-    attribution = Attribution(look.comparison, evidence.history, evidence.scenarios, evidence.starts)
-    new = _one_for_each_change(map(attribution.of, found.problems))
-    outcome = applied.outcome(look)
-    pending = (*(f"{name}: {why}" for name, why in look.pending.items()), *(() if new else outcome.unapplied))
-    is_open = pending or not look.is_final
+    """Decide the verdict after the wait for the cluster has ended."""
+    observation, target, failed_command = evidence.look, evidence.target, evidence.failed_command
+    verification = compare(observation.comparison, evidence.digests, evidence.scenarios, observation.pending)
+    attribution = Attribution(observation.comparison, evidence.history, evidence.scenarios, evidence.starts)
+    new_problems = _merge_by_change(map(attribution.of, verification.problems))
+    outcome = applied.outcome(observation)
+    pending = (
+        *(f"{name}: {reason}" for name, reason in observation.pending.items()),
+        *(() if new_problems else outcome.unapplied),
+    )
+    is_unsettled = pending or not observation.is_final
     return replace(
-        found,
-        place=f"{found.place}, at {short(target.commit)}" if target else found.place,
-        colour="red" if new or failed_command else "unknown" if is_open else found.colour,
-        problems=new,
-        flaws=(*found.flaws, *([failed_command] if new and failed_command else ())),
-        gaps=_one_for_each_reason((*evidence.left_out, *found.gaps, *outcome.gaps)),
+        verification,
+        place=f"{verification.place}, at {short(target.commit)}" if target else verification.place,
+        colour="red"
+        if new_problems or failed_command
+        else "unknown"
+        if is_unsettled
+        else verification.colour,
+        problems=new_problems,
+        flaws=(*verification.flaws, *([failed_command] if new_problems and failed_command else ())),
+        gaps=_deduplicate_gaps((*evidence.left_out, *verification.gaps, *outcome.gaps)),
         revision=target.commit if target else "",
         pending=pending,
         failed_command=failed_command,
-        observed=observed.line(look.snapshot, evidence.scenarios, evidence.left_out),
-        has_settled=not look.pending,
+        observed=observed.line(observation.snapshot, evidence.scenarios, evidence.left_out),
+        has_settled=not observation.pending,
     )
 
 
@@ -157,56 +169,62 @@ def compare(
     scenarios: Sequence[Scenario],
     moving: Collection[str] = (),
 ) -> Verification:
-    """Return the verdict by what these runs have found. moving: the objects that have not come to rest."""
-    entries = _once(entry for found in digests for entry in found.problems if not entry.cause.accepted)
-    aged = [(entry, _age(comparison, entry)) for entry in entries]
+    """Compare these runs' findings with the baseline. ``moving`` lists the objects still in progress."""
+    entries = _deduplicate_entries(
+        entry for digest in digests for entry in digest.problems if not entry.cause.accepted
+    )
+    aged = [(entry, _classify_age(comparison, entry)) for entry in entries]
     fresh = [entry for entry, age in aged if age == "new"]
-    new = tuple(entry for entry in fresh if comparison.would_have_shown(entry.cause, entry.scenarios))
-    unobserved = [entry for found in digests for entry in found.unobserved]
+    new_problems = tuple(
+        entry for entry in fresh if comparison.would_have_shown(entry.cause, entry.scenarios)
+    )
+    unobserved = [entry for digest in digests for entry in digest.unobserved]
     undecided = (
         *(entry for entry in unobserved if _was_decided(comparison, entry)),
-        *(entry for entry in fresh if entry not in new),
-        *_no_longer_decided(comparison, scenarios, unobserved),
+        *(entry for entry in fresh if entry not in new_problems),
+        *_find_lost_results(comparison, scenarios, unobserved),
     )
     old_flaws = comparison.repeated.run_reasons if comparison.repeated else ()
     flaws = tuple(
-        flaw for found in digests for flaw in found.flaws if not found.problems and flaw not in old_flaws
+        flaw for digest in digests for flaw in digest.flaws if not digest.problems and flaw not in old_flaws
     )
-    warnings = _once(entry for found in digests for entry in found.warnings)
+    warnings = _deduplicate_entries(entry for digest in digests for entry in digest.warnings)
     gaps = (
-        *(gap for found in digests for gap in found.gaps),
-        *(_never_decided(entry) for entry in unobserved if entry not in undecided),
+        *(gap for digest in digests for gap in digest.gaps),
+        *(_convert_to_gap(entry) for entry in unobserved if entry not in undecided),
     )
-    own: dict[str, Any] = {member.name: getattr(digests[0], member.name) for member in fields(Digest)}
+    digest_fields: dict[str, Any] = {
+        member.name: getattr(digests[0], member.name) for member in fields(Digest)
+    }
     return replace(
-        Verification(**own),
-        colour="red" if new else "unknown" if undecided or flaws else "green",
-        problems=new,
+        Verification(**digest_fields),
+        colour="red" if new_problems else "unknown" if undecided or flaws else "green",
+        problems=new_problems,
         unobserved=undecided,
         flaws=flaws,
-        warnings=tuple(entry for entry in warnings if _age(comparison, entry) == "new"),
-        gaps=_one_for_each_reason(gaps),
+        warnings=tuple(entry for entry in warnings if _classify_age(comparison, entry) == "new"),
+        gaps=_deduplicate_gaps(gaps),
         unsupported=(),
         accepted=(),
-        passes=_basis(comparison),
+        passes=_describe_baseline(comparison),
         compared_with=comparison.earlier.run.id if comparison.earlier else "",
-        mended=tuple(_mended(comparison, scenarios, moving)),
+        mended=tuple(_find_resolved(comparison, scenarios, moving)),
         still_there=tuple(entry.cause for entry, age in aged if age == "still there"),
         unrelated=tuple(entry.cause for entry, age in aged if age == "older"),
     )
 
 
-def _one_for_each_change(problems: Iterable[Entry]) -> tuple[Entry, ...]:
-    """Websites that fail alike by one change, and for no object's fault, are one problem."""
+def _merge_by_change(problems: Iterable[Entry]) -> tuple[Entry, ...]:
+    """Merge websites that fail for the same reason after the same change, if no object is at fault."""
     groups: dict[object, list[Entry]] = {}
     for number, entry in enumerate(problems):
         cause = entry.cause
-        is_of_a_website = cause.change and cause.affects and Ref.read(cause.object).kind in _OF_A_WEBSITE
+        is_of_a_website = cause.change and cause.affects and Ref.read(cause.object).kind in _WEBSITE_KINDS
         groups.setdefault((cause.reason, cause.change) if is_of_a_website else number, []).append(entry)
-    return tuple(map(_merged, groups.values()))
+    return tuple(map(_merge_entries, groups.values()))
 
 
-def _merged(entries: Sequence[Entry]) -> Entry:
+def _merge_entries(entries: Sequence[Entry]) -> Entry:
     first, *others = entries
     if not others:
         return first
@@ -219,28 +237,28 @@ def _merged(entries: Sequence[Entry]) -> Entry:
     return replace(first, cause=cause, scenarios=scenarios)
 
 
-def _one_for_each_reason(gaps: Iterable[NotJudged]) -> tuple[NotJudged, ...]:
+def _deduplicate_gaps(gaps: Iterable[NotJudged]) -> tuple[NotJudged, ...]:
     return tuple({gap.why: gap for gap in gaps}.values())
 
 
-def _no_longer_decided(
+def _find_lost_results(
     comparison: Comparison, scenarios: Sequence[Scenario], unobserved: Sequence[Entry]
 ) -> Iterator[Entry]:
-    """A scenario that was left out, or is no longer supported, has not seen anything break."""
+    """Report scenarios that passed before but were skipped or unsupported now, and so prove nothing."""
     decided = {result.id for result in scenarios if judge_scenario(result).verdict in DECIDED}
     decided.update(scenario for entry in unobserved for scenario in entry.scenarios)
     if lost := tuple(scenario for scenario in comparison.must_pass if scenario not in decided):
-        yield Entry(Cause("", "", "It passed before the change, and was not decided after it."), lost)
+        yield Entry(Cause("", "", "The scenario passed before the change, but has no result after it."), lost)
 
 
-def _once(entries: Iterable[Entry]) -> list[Entry]:
-    found: dict[object, Entry] = {}
+def _deduplicate_entries(entries: Iterable[Entry]) -> list[Entry]:
+    unique: dict[object, Entry] = {}
     for entry in entries:
-        found.setdefault(identity(entry.cause) if entry.cause.object else entry.scenarios, entry)
-    return list(found.values())
+        unique.setdefault(identity(entry.cause) if entry.cause.object else entry.scenarios, entry)
+    return list(unique.values())
 
 
-def _age(comparison: Comparison, entry: Entry) -> Age:
+def _classify_age(comparison: Comparison, entry: Entry) -> Age:
     if not comparison.must_pass.keys().isdisjoint(entry.scenarios):
         return "new"
     if (
@@ -250,11 +268,11 @@ def _age(comparison: Comparison, entry: Entry) -> Age:
     ):
         ages = {comparison.age(scenario, entry.cause) for scenario in entry.scenarios or ("",)}
         return "still there" if "still there" in ages else "new" if "new" in ages else "older"
-    return _age_by_verdicts(comparison, entry)
+    return _classify_by_verdicts(comparison, entry)
 
 
-def _age_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
-    """Without a confirmed cause, only they can be compared."""
+def _classify_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
+    """Classify a failure without a confirmed cause by comparing scenario verdicts."""
     if comparison.earlier is None or (entry.cause.object and not entry.scenarios):
         return comparison.age("", entry.cause)
     age = comparison.age(entry.scenarios[0], entry.cause) if entry.cause.object else "new"
@@ -263,19 +281,22 @@ def _age_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
     results = [comparison.earlier.last_result(scenario, entry.cause.affects) for scenario in entry.scenarios]
     failures = [result for result in results if result and result.verdict is Verdict.FAIL]
     if len(failures) < len(results) or any(
-        comparison.earlier.is_outdated(one, entry.cause) for one in failures
+        comparison.earlier.is_outdated(failure, entry.cause) for failure in failures
     ):
         return "new"
     if not entry.cause.object:
         return "still there"
-    # The steps blamed other objects then: a further one fails. Otherwise the same failure was traced differently.
-    then = [cause for result in failures for cause in result.diagnosis]
-    is_further = then and all(cause.blamed and cause.object != entry.cause.object for cause in then)
+    # If the steps blamed other objects before, an additional object now fails. Otherwise the same failure was traced
+    # differently.
+    earlier_causes = [cause for result in failures for cause in result.diagnosis]
+    is_further = earlier_causes and all(
+        cause.blamed and cause.object != entry.cause.object for cause in earlier_causes
+    )
     return "new" if entry.cause.blamed and is_further else "older"
 
 
 def _was_decided(comparison: Comparison, entry: Entry) -> bool:
-    """What no earlier run could observe either is a gap, and no reason to doubt this change."""
+    """Whether an unknown result casts doubt on the change. It does not if it was always unknown."""
     earlier = comparison.earlier
     if earlier is None or comparison.is_of_objects(entry.scenarios):
         return True
@@ -284,22 +305,22 @@ def _was_decided(comparison: Comparison, entry: Entry) -> bool:
     )
 
 
-def _never_decided(entry: Entry) -> NotJudged:
+def _convert_to_gap(entry: Entry) -> NotJudged:
     count = len(entry.scenarios)
     return NotJudged(
         count, text.counted(count, "scenario"), text.first_line(entry.cause.statement), entry.scenarios
     )
 
 
-def _mended(
+def _find_resolved(
     comparison: Comparison, scenarios: Sequence[Scenario], moving: Collection[str]
 ) -> Iterator[Cause]:
-    """Yield the findings of each scenario's last verdict whose objects have come to rest, and have none now."""
+    """Yield the earlier findings whose objects have settled and no longer have a finding."""
     if comparison.earlier is None:
         return
     failing = {identity(cause)[0] for result in scenarios for cause in (*result.diagnosis, *result.accepted)}
     doubtful = {identity(cause) for result in scenarios for cause in result.warnings}
-    gone: dict[object, Cause] = {}
+    resolved: dict[object, Cause] = {}
     for result in scenarios:
         last = (
             comparison.earlier.last_result(result.id)
@@ -309,13 +330,13 @@ def _mended(
         for cause in last.diagnosis if last else ():
             is_gone = cause.reason != CHANGED and identity(cause)[0] not in {*failing, *moving}
             if is_gone and identity(cause) not in doubtful and has_asked(result, cause.affects):
-                gone.setdefault(identity(cause), cause)
-    yield from gone.values()
+                resolved.setdefault(identity(cause), cause)
+    yield from resolved.values()
 
 
-def _basis(comparison: Comparison) -> str:
+def _describe_baseline(comparison: Comparison) -> str:
     if comparison.earlier is None:
-        return "there is no run from before the change, so everything was judged"
+        return "there is no run from before the change, so all problems are reported"
     compared = f"compared with the run of {text.shown_time(comparison.earlier.run.started)}"
     if comparison.before is None:
         return f"{compared} (which objects differ is not known)"
