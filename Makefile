@@ -40,26 +40,26 @@ architecture: setup ## generate the diagrams in docs/architecture.md from the co
 artifacts: setup-lab ## build the programs and images of the lab (cached by content)
 	$(RUN) -m provisioning.lab.artifacts
 
-bench: artifacts ## measure builds and outage three times; print the medians
+bench: artifacts ## measure the build time and the API outage three times; print the medians
 	$(RUN) -m bench
 
 bootstrap: setup-lab ## build the lab, destroy and rebuild it, run the whole specification, write reports/out/index.html
 	$(RUN) -m pytest $(OPTIONS)
 	$(FINISHED)
 
-corpus: setup ## replay the recorded incidents and healthy programs; print the figures of each rule; VERBOSE=1: each miss
+corpus: setup ## replay recorded incidents and healthy clusters; print the results per rule; VERBOSE=1: list each miss
 	@$(RUN) -m bench.corpus $(if $(VERBOSE),-v)
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-16s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-image: setup-image ## build the OCI image of this checkout for nights in Kubernetes; PUSH=REGISTRY/NAME:TAG: push it
+image: setup-image ## build the OCI image for nightly runs in Kubernetes; PUSH=REGISTRY/NAME:TAG: also push it
 	$(RUN) -m provisioning.image $(if $(PUSH),--push=$(PUSH))
 
-lab-down: ## remove the lab; keep layer 00
+lab-down: ## remove the lab, but keep its persistent keys (layer 00)
 	$(RUN) -m provisioning down
 
-lab-purge: ## remove every lab of this machine, with layer 00 and the cache
+lab-purge: ## remove every lab on this machine, including the persistent keys and the cache
 	$(RUN) -m clusterspec lab purge --yes
 
 lab-up: setup-lab ## build the lab and keep it running
@@ -78,31 +78,31 @@ lock: setup ## pin the dependencies of pyproject.toml in requirements.lock; UPGR
 	$(VENV)/bin/uv pip compile --quiet --no-header --generate-hashes --universal --python-version 3.11 \
 		$(if $(UPGRADE),--upgrade) pyproject.toml --all-extras --group dev --output-file requirements.lock
 
-pictures: setup-test ## renew the example snapshot and the pictures of the README; the lab's is of the newest run, or of RUN_DIR
+pictures: setup-test ## regenerate the example snapshot and the README screenshots; uses the latest lab run, or RUN_DIR
 	$(RUN) -m bench.corpus.example
 	$(RUN) -m bench.pictures $(RUN_DIR)
 
-pin: setup ## write the expected verdict of every scenario beside INVENTORY; FROM_RUN=1: from the newest run
+pin: setup ## save the expected result of every scenario next to INVENTORY; FROM_RUN=1: use the latest run
 	$(RUN) -m pytest --no-header -q $(if $(FROM_RUN),--pin-from-run,--pin) $(if $(INVENTORY),--inventory=$(INVENTORY))
 
-plan: setup ## print the units of the bootstrap
+plan: setup ## print the steps of the lab's bootstrap
 	@$(RUN) -m provisioning plan
 
-proof: proof-builds proof-faults ## the short proof: proof-builds and proof-faults
+proof: proof-builds proof-faults ## run the short end-to-end tests: proof-builds and proof-faults
 
-proof-builds: artifacts ## kill builds and rebuilds, and check what they leave; needs no running lab
+proof-builds: artifacts ## kill builds and rebuilds, and check what they leave behind; needs no running lab
 	$(RUN) -m pytest $(WITHOUT_LAB)
 
-proof-faults: artifacts ## blind the suite and inject some faults; check that the right scenarios fail
+proof-faults: artifacts ## block the suite's observations and inject selected faults; check the resulting verdicts
 	$(RUN) -m pytest $(PROOF) --deselect $(REHEARSAL)
 
 proof-all: artifacts ## inject every fault; check that the right scenarios fail; RESUME=1: only the runs that have not passed
 	CLUSTERSPEC_PROOF=all $(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m pytest -v --durations=0 -p tests.proof.resuming tests/proof
 
-proof-changed: setup ## run the faults, variants and proof-builds that the changes since main, or BASE, can affect; DRY=1: only print which, and why
+proof-changed: setup ## run the end-to-end tests affected by changes since main, or BASE; DRY=1: only list them with reasons
 	@$(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m tests.proof.changed $(if $(BASE),--base='$(BASE)') $(if $(DRY),--dry-run)
 
-proof-variants: setup-lab ## run what is too heavy for CI; NAME: one of the files tests/products/test_NAME.py
+proof-variants: setup-lab ## run the end-to-end tests that are too heavy for CI; NAME: select tests/products/test_NAME.py
 	$(RUN) -m pytest tests/products $(if $(NAME),-k test_$(NAME))
 
 quick: setup-test lint ## run the style and type checks, the unit tests and the architecture tests
@@ -112,22 +112,22 @@ quickstart: setup-minimal ## build the minimal lab from prebuilt packages, check
 	@$(RUN) -m clusterspec lab run --variant=minimal $(if $(KEEP),--keep) -- $(OPTIONS)
 	@$(FINISHED)
 
-reference: setup ## generate docs/findings.md, the reference of the inventory and its JSON schema
+reference: setup ## generate the rule reference, the inventory reference and the inventory's JSON schema
 	$(RUN) -m inventory.reference
 	$(RUN) -m clusterspec.cli.reference
 
-report: ## judge the newest run again and write its report
+report: ## re-evaluate the latest run and write its report
 	$(RUN) -m reports
 
-rights: setup ## update deploy/rbac from the newest run, or from RUN_DIR: what each scenario needs, and the roles
+rights: setup ## update the permissions and roles in deploy/rbac from the latest run, or from RUN_DIR
 	$(RUN) -m reports rights --save $(RUN_DIR)
 
-run: setup-lab ## build the lab once from nothing, check it, write reports/out/index.html; KEEP=1: keep the lab
+run: setup-lab ## build the full lab from scratch, test it, write reports/out/index.html; KEEP=1: keep the lab
 	@$(RUN) -m clusterspec lab run $(if $(KEEP),--keep) -- $(OPTIONS)
 	@$(FINISHED)
 
 # For another target, only the environment. By itself, also the packages that this user can get on this machine.
-setup: ## make the Python environment, which needs no root; as root also the lab's Debian system
+setup: ## create the Python environment; as root, also build the lab's Debian system
 	@./setup.sh $(PYTHON) $(VENV) $(if $(filter setup,$(MAKECMDGOALS)),,python)
 
 setup-image setup-minimal setup-test setup-unit:
@@ -145,14 +145,14 @@ test: setup-unit ## run ruff, the unit tests, and check, verify and run against 
 	$(VENV)/bin/ruff format --check .
 	$(RUN) -m pytest $(OWN) -q $(COMMAND_TESTS) tests/unit
 
-test-all: setup-lab test lint test-integration artifacts ## run all checks, the project's own tests, the whole specification, and the proof
+test-all: setup-lab test lint test-integration artifacts ## run the linters, the project's tests, the whole specification and the short end-to-end tests
 	$(RUN) -m pytest $(WITHOUT_LAB)
 	trap '$(RUN) -m provisioning down' EXIT; \
 	$(RUN) -m pytest $(OPTIONS) --keep; \
 	$(FINISHED); \
 	$(RUN) -m pytest $(PROOF)
 
-test-elsewhere: setup-test ## run some tests, or TESTS, in another place, zone and locale, not as root; DAY: leap, new-years-eve or a date
+test-elsewhere: setup-test ## run selected tests, or TESTS, with another path, time zone and locale, not as root; DAY: leap, new-years-eve or a date
 	$(RUN) -m tests.elsewhere $(if $(DAY),--day=$(DAY)) -q $(if $(TESTS),$(OWN) $(TESTS))
 
 test-integration: setup-test test-elsewhere ## run the remaining tests that need no lab; they start Chromium, PowerDNS and other programs

@@ -36,8 +36,10 @@ def test_no_package_but_those_of_faults_and_causes_names_a_scenario() -> None:
     )
     # They declare the scenarios that a check decides without running them.
     declaring = {"clusterspec/health/scenarios/definitions.py", "clusterspec/websites/promises.py"}
-    # An item of the backlog lists those that it has built.
     written = words(others)
+    # A released known-issue slug happens to equal this scenario id.
+    written["clusterspec/findings/slugs.py"].discard("kubelet-read-only-port")
+    # A backlog item lists the scenarios that it implements.
     declaring |= {name for name in written if name.endswith("/variant.toml")}
     ids = {
         found
@@ -94,6 +96,21 @@ def test_a_link_to_an_absent_file_or_heading_is_dead(tmp_path: Path) -> None:
     assert list(dead_links(page)) == ["#probe-2", "page.md#comment", "other.md"]
 
 
-def test_the_readme_leads_to_every_page() -> None:
-    linked = {ROOT / link["file"] for link in LINK.finditer((ROOT / "README.md").read_text(encoding="utf-8"))}
-    assert [page.name for page in pages() if page.parent == ROOT / "docs" and page not in linked] == []
+def linked_files(page: Path) -> set[Path]:
+    return {page.parent / link["file"] for link in LINK.finditer(page.read_text(encoding="utf-8"))}
+
+
+def test_the_readme_leads_to_an_index_of_every_page() -> None:
+    index = ROOT / "docs/README.md"
+    assert index in linked_files(ROOT / "README.md")
+    assert set(index.parent.glob("*.md")) - linked_files(index) == {index}
+
+
+def test_anchors_that_released_versions_print_still_exist() -> None:
+    released = {
+        "lab.md": {"the-host", "variants"},
+        "layers.md": {"out-of-reach"},
+        "risks.md": {"what-if-a-zone-is-lost"},
+    }
+    for page, expected in released.items():
+        assert expected <= anchors((ROOT / "docs" / page).read_text(encoding="utf-8"))

@@ -50,11 +50,11 @@ def test_the_commands_and_the_scenario_of_the_readme_exist():
     commands = re.findall(r"\? \| \[`([^`]+)`", README)
     assert len(commands) > 10
     assert {command.split()[0] for command in commands} <= parser().subcommands.keys()
-    (scenario,) = re.findall(r"```gherkin\n(.*?)```", README, re.DOTALL)
-    features = " ".join(
-        file.read_text(encoding="utf-8") for file in paths.FEATURES.glob("bootstrap/*.feature")
-    )
-    assert " ".join(scenario.split()) in " ".join(features.split())
+    scenarios = re.findall(r"```gherkin\n(.*?)```", README, re.DOTALL)
+    features = " ".join(file.read_text(encoding="utf-8") for file in paths.FEATURES.glob("*/*.feature"))
+    assert scenarios
+    for scenario in scenarios:
+        assert " ".join(scenario.split()) in " ".join(features.split())
 
 
 def test_the_skill_is_printed_and_its_commands_are_understood(capsys):
