@@ -146,7 +146,7 @@ def _run_init(args: argparse.Namespace) -> Answer:
         )
     contents = _load_suite_templates(folder)
     existing, errors = _load_existing(file)
-    draft, conflicts = _complete_inventory(args, existing, file) if existing else (None, [])
+    draft, notes = _complete_if_reachable(args, existing, file) if existing else (None, [])
     updated = [file] if draft else []
     draft = draft if _exists(file) else drafted(args, file)
     contents = {file: draft.text if draft else "", **contents}
@@ -156,7 +156,7 @@ def _run_init(args: argparse.Namespace) -> Answer:
     kept = [path for path in contents if path not in {*written, *updated}]
     verbs = dict.fromkeys(written, "wrote") | dict.fromkeys(updated, "completed")
     lines = [f"{verbs.get(path, 'kept ')}  {path}" for path in contents]
-    lines += [f"not added, because it conflicts with your settings: {key}" for key in conflicts]
+    lines += notes
     lines += [*remarks(draft), *_suggest_addition(draft, file)] if draft else []
     run_options = [] if file == Path(suites.INVENTORY) else [f"--inventory={file}"]
     run_options += [] if suites.beside(file) == folder.absolute() else [f"--suite={folder}"]
@@ -181,6 +181,20 @@ def _load_existing(file: Path) -> tuple[Inventory | None, str]:
         return load(file, destroyed=True) if _exists(file) else None, ""
     except InventoryErrors as errors:
         return None, str(errors)
+
+
+def _complete_if_reachable(
+    args: argparse.Namespace, existing: Inventory, file: Path
+) -> tuple[Draft | None, list[str]]:
+    """Complete an inventory, and return notes for the user. The rest of the suite needs no cluster."""
+    from clusterspec.inventory.problem import Problem
+    from clusterspec.probes.outcomes import CannotObserve
+
+    try:
+        draft, conflicts = _complete_inventory(args, existing, file)
+    except (Problem, CannotObserve) as error:
+        return None, [f"{file} was not completed: {error}"]
+    return draft, [f"not added, because it conflicts with your settings: {key}" for key in conflicts]
 
 
 def _complete_inventory(

@@ -86,7 +86,9 @@ def run(config: Order, started: float | None = None) -> Night:
     except KeyboardInterrupt as interrupt:
         if config.shard:  # an evicted pod is restarted
             raise
-        evaluation = _add_reasons(evaluation, (f"The nightly run was interrupted: {interrupt or 'Ctrl-C'}.",))
+        evaluation = _add_reasons(
+            evaluation, (f"The nightly run was interrupted: {str(interrupt) or 'Ctrl-C'}.",)
+        )
     except Exception as error:  # noqa: BLE001 - every error must be reported to the user
         evaluation = _add_reasons(evaluation, (f"The nightly run crashed: {type(error).__name__}: {error}",))
     run_digest = evaluation.short

@@ -42,10 +42,7 @@ def environment(variables: Mapping[str, str]) -> dict[str, str]:
     """
     if forbidden_names := sorted(name for name in variables if name.startswith(MISLEADING)):
         raise Problem(
-            (
-                f"{', '.join(forbidden_names)} would change what "
-                f"{'it' if len(forbidden_names) > 1 else 'the tool'} acts on"
-            ),
+            f"{', '.join(forbidden_names)} would change what the tool acts on",
             f"run `unset {' '.join(forbidden_names)}`",
         )
     kept = {name: value for name, value in variables.items() if not name.startswith(_UNWANTED)}

@@ -582,7 +582,12 @@ def _budgets(site, *apps):
         site.add("PodDisruptionBudget", f"budget-{number}", spec=spec)
 
 
-@failure("PodDisruptionBudget budget-1", "BudgetsOverlap", "two PodDisruptionBudgets", "PodDisruptionBudget budget-1")
+@failure(
+    "PodDisruptionBudget budget-1",
+    "BudgetsOverlap",
+    "two PodDisruptionBudgets",
+    "PodDisruptionBudget budget-1",
+)
 def two_budgets(site):
     _budgets(site, "web", "web")
 

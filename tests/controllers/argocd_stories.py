@@ -201,7 +201,10 @@ def by_hand(world, namespace):
 
     world.push(child("blue"))
     world.refresh("root", "chart")
-    is_unknown(world.verify("other values at one revision"), ("Application argocd/chart", "automated sync is disabled"))
+    is_unknown(
+        world.verify("other values at one revision"),
+        ("Application argocd/chart", "automated sync is disabled"),
+    )
 
 
 @story
@@ -229,7 +232,8 @@ def hook(world, namespace):
     world.push(migration(1))
     world.refresh("wiki")
     is_unknown(
-        world.verify("only a hook"), ("Application argocd/wiki has not applied the change", "wiki/migration.yaml")
+        world.verify("only a hook"),
+        ("Application argocd/wiki has not applied the change", "wiki/migration.yaml"),
     )
 
     world.push({**migration(2), "wiki/settings.yaml": settings("wiki", "blue")})
@@ -301,7 +305,8 @@ def narrow_paths(world, namespace):
     world.push({"base/settings.yaml": settings("wiki", "blue")})
     world.refresh("wiki")
     is_unknown(
-        world.verify("passed over"), ("Application argocd/wiki has not applied the change", "base/settings.yaml")
+        world.verify("passed over"),
+        ("Application argocd/wiki has not applied the change", "base/settings.yaml"),
     )
 
 

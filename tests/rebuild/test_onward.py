@@ -64,7 +64,9 @@ def test_a_dead_token_and_then_a_script_that_fails_at_its_very_end(owner: Owner,
     assert typed(named(owner)).has(4, "is not complete").command == said.command
 
     owner.edit("refresh = false", "")
-    said = typed(said.command).has(1, "exited with status 124 after it had applied every layer", "2 of 2 nodes")
+    said = typed(said.command).has(
+        1, "exited with status 124 after it had applied every layer", "2 of 2 nodes"
+    )
     made = owner.identity
     typed(said.has(1, "without running the procedure again").command).has(1, "rebuilt, but", made)
     assert (owner.identity, owner.runs(), journal.unfinished(NAME)) == (made, 1, None)

@@ -28,7 +28,9 @@ def test_a_rebuild_leaves_the_persistent_layer_and_makes_another_cluster(
     assert owner.state(0).read_bytes() == kept
     assert commit(owner) != head, "the commits of Flux' provider were not followed"
     assert {event.outcome for event in owner.seen} == {"ready"}
-    assert [event.unit for event in owner.seen if "from the state" in event.detail] == ["terraform_data.volumes"]
+    assert [event.unit for event in owner.seen if "from the state" in event.detail] == [
+        "terraform_data.volumes"
+    ]
     assert {event.detail for event in owner.seen if event.unit == "again"} == {
         "only volatile resources would change"
     }

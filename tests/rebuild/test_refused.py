@@ -75,12 +75,18 @@ def unpushed(owner: Owner) -> None:
 
 WRONG: dict[str, tuple[Callable[[Owner], object], str]] = {
     "not committed": (lambda owner: more(owner, "new.txt", ""), "not committed"),
-    "a check that fails": (lambda owner: (owner.outside / "untidy").touch(), "the check `lint` exited with status 1"),
+    "a check that fails": (
+        lambda owner: (owner.outside / "untidy").touch(),
+        "the check `lint` exited with status 1",
+    ),
     "not in its environment": (
         lambda owner: owner.edit('environment = ["./enter"]', ""),
         "lint cannot start",
     ),
-    "an environment that fails": (lambda owner: owner.edit('"./enter"', '"false"'), "`false` exited with status 1"),
+    "an environment that fails": (
+        lambda owner: owner.edit('"./enter"', '"false"'),
+        "`false` exited with status 1",
+    ),
     "no procedure": (lambda owner: owner.edit("./bootstrap.sh", "./build.sh"), "is not an executable file"),
     "no interpreter": (
         lambda owner: more(owner, "bootstrap.sh", "#!/usr/bin/env no-such-shell\n"),

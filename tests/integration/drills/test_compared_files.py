@@ -80,7 +80,9 @@ OF_FILES = {
     ),
     "excepted": Case(NO_PHOTOS, said="2 files are excepted", scope=Scope(("photos",))),
     "excluded": Case(NO_PHOTOS, said="configured to exclude", scope=Scope(selection=TOLD)),
-    "too large": Case(NO_PHOTOS, said="configured to exclude", scope=Scope(selection=Selection(largest_bytes=3))),
+    "too large": Case(
+        NO_PHOTOS, said="configured to exclude", scope=Scope(selection=Selection(largest_bytes=3))
+    ),
     "excluded, and wanted": Case(NO_PHOTOS, red="/photos/ (2)", scope=Scope(is_strict=True, selection=TOLD)),
     "a folder is lost": Case(NO_PHOTOS, red="2 files are missing"),
     "lost from a busy original": Case(NO_PHOTOS, BUSY, red="/photos/ (2)"),

@@ -209,5 +209,7 @@ def test_a_commit_for_a_blocked_kustomization_is_not_verified(file, colour, tmp_
         colour,
         colour == "unknown",
     )
-    assert (found.pending == (f"Kustomization shop/late has not applied the change: {why}",)) == (colour == "unknown")
+    assert (found.pending == (f"Kustomization shop/late has not applied the change: {why}",)) == (
+        colour == "unknown"
+    )
     assert (f"Kustomization shop/late: {why}" in map(str, found.gaps)) == (colour == "green")

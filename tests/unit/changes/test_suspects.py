@@ -72,6 +72,7 @@ def test_scenarios_without_a_cause_share_the_change_as_their_suspect(night):
     (problem,) = found.problems
     assert len(problem.scenarios) == 2
     assert [line for line in console.of_problem(problem) if "since" not in line] == [
+        "Failed: steps/made.py::answers and steps/made.py::sells: it did not.",
         (
             "  containers[main].args[--policy]=sync removed; at 2030-01-02 12:00:00 UTC by kustomize-controller. "
             "It came within aaaaaaaaaa..bbbbbbbbbb."

@@ -160,7 +160,10 @@ def test_a_promise_about_another_namespace_is_not_named(run):
 def test_a_file_without_any_backup_tool_does_not_show_that_there_is_no_backup(run):
     status, said = run("backups", [CLAIM], inventory=promising("media/*"))
     assert (status, said.startswith("dump.json: 1 unknown; 0 problems")) == (2, True)
-    assert "“media/*” cannot be checked: the file contains no CronJobs and no resources" in run("check", [CLAIM])[1]
+    assert (
+        "“media/*” cannot be checked: the file contains no CronJobs and no resources"
+        in run("check", [CLAIM])[1]
+    )
     status, said = run("backups", [CLAIM, CRON_JOB])
     assert (status, said.startswith("dump.json: 1 no backup; 1 problem")) == (1, True)
 

@@ -93,9 +93,7 @@ def test_only_a_later_job_of_its_name_mends_a_failure(failed, later, mended):
     assert names(site) == [f"Job shop/{failed}: JobFailed"] * (not mended)
 
 
-@pytest.mark.parametrize(
-    ("code", "words"), [(1, "container app exited with code 1"), (0, "container proxy")]
-)
+@pytest.mark.parametrize(("code", "words"), [(1, "container app exited with code 1"), (0, "container proxy")])
 def test_a_failed_job_is_blamed_on_its_sidecar_only_if_nothing_else_failed(code, words):
     site = Site("shop")
     failed_job(site, "migrate", 600)

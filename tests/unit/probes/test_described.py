@@ -40,6 +40,8 @@ def test_every_module_that_speaks_to_a_product_is_in_its_conversation(product):
     talk = traffic.conversation(product)
     own = ROOT / "clusterspec/applications" / product
     found = {file for file, text in sources().items() if file.parent == own or re.search(talk.MARK, text)}
+    # It only recognizes the URL of a login page, and sends no request.
+    found.discard(ROOT / "clusterspec/probes/web/barriers.py")
     assert found
     assert found - {Path(module.__file__).resolve() for module in talk.MODULES} == set()
 
@@ -48,7 +50,9 @@ def test_every_module_that_speaks_to_a_product_is_in_its_conversation(product):
 def test_reports_name_the_product_as_never_met_in_the_version_of_its_description(product):
     known = facts.document(product)
     recorded = tomllib.loads((ROOT / f"tests/recorded/{product}.toml").read_text(encoding="utf-8"))
-    (said,) = (each for each in limits.of_a_cluster("existing") if "tested only with sample responses" in each)
+    (said,) = (
+        each for each in limits.of_a_cluster("existing") if "tested only with sample responses" in each
+    )
     assert f"{recorded['product']} {known['version']}," in said
     assert "package" not in known or metadata.version(known["package"]) == known["version"]
 

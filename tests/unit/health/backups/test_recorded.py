@@ -116,7 +116,12 @@ def test_the_three_tools_were_tried_and_their_store_is_elsewhere(rows):
         ("Velero", "made anew after the run", "not yet", "has backed it up"),
         ("Velero", "whose location was deleted after the run", "not yet", "has backed it up"),
         ("Velero", "made anew and empty, its former volume Released", "lost", "found the volume empty"),
-        ("Velero", "not annotated, beside others that are", "no backup", "contains the PVC object, but not its files"),
+        (
+            "Velero",
+            "not annotated, beside others that are",
+            "no backup",
+            "contains the PVC object, but not its files",
+        ),
         ("Velero", "whose only copy has expired", "failing", "BackupExpires"),
         (*HOOK, "backed up", "PartiallyFailed"),
         ("K8up", "annotated after the run", "not yet", "has backed it up"),
@@ -124,7 +129,12 @@ def test_the_three_tools_were_tried_and_their_store_is_elsewhere(rows):
         ("K8up", "copied to a folder of the backup's own pod", "failing", "deleted with the pod"),
         ("K8up", "whose store does not answer", "failing", "Failed"),
         ("K8up", "whose repository's password was replaced after the run", "unknown", "no longer decrypt"),
-        ("CloudNativePG", "that skips the archiving of its WAL", "unknown", "cannot be restored without its WAL"),
+        (
+            "CloudNativePG",
+            "that skips the archiving of its WAL",
+            "unknown",
+            "cannot be restored without its WAL",
+        ),
         ("CloudNativePG", "whose schedule has the built-in method", "failing", "Failed"),
     ],
 )
