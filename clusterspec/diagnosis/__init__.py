@@ -1,1 +1,1 @@
-"""Requests and known issues: where a request ends, the causes of failures, and the facts that identify them."""
+"""Root cause analysis for failed scenarios: platform snapshots, known issues, and rules for failed requests."""

@@ -1,6 +1,6 @@
-"""All known causes, and those that the record of a run identifies for its red scenarios.
+"""Loads the known issues and matches them against the failed scenarios of a run.
 
-Only the record is read, so that today's known issues can explain an old run.
+Only the run record is read, so the current known issues can also explain an old run.
 """
 
 from __future__ import annotations
@@ -26,13 +26,13 @@ from clusterspec.reports import model
 from clusterspec.reports.model import Scenario
 
 FACTS = ": facts"
-"""The end of the name of an attachment with a chapter's snapshot as JSON."""
+"""Name suffix of the attachments that contain a category's snapshot as JSON."""
 _SIGNS_IN = "identity/*"
-"""The features whose scenarios need the identity provider at its public name."""
+"""Pattern for the features whose scenarios need the identity provider at its public hostname."""
 
 
 Read = Callable[[Any], str]
-"""Returns the text of an attachment of the record."""
+"""A function that returns the text of an attachment in the run record."""
 
 
 def text_of(attachment: Any) -> str:
@@ -42,7 +42,7 @@ def text_of(attachment: Any) -> str:
 
 @cache
 def tables() -> Mapping[str, tuple[KnownIssue, ...]]:
-    """Return the known issues of every chapter, by the module that holds them."""
+    """Return the known issues of every category, keyed by module name."""
     found = {
         each.name: importlib.import_module(f"{chapters.__name__}.{each.name}")
         for each in pkgutil.iter_modules(chapters.__path__)
@@ -53,21 +53,19 @@ def tables() -> Mapping[str, tuple[KnownIssue, ...]]:
 
 @cache
 def discover() -> Mapping[str, KnownIssue]:
-    """Return all known issues by their slugs; those that can explain any scenario last.
+    """Return all known issues keyed by slug, with the issues that can explain any scenario last.
 
-    Raises:
-        ValueError: two known issues have the same slug.
-
+    Raises ValueError if two known issues have the same slug.
     """
     found = [each for table in tables().values() for each in table]
     known = {each.slug: each for each in sorted(found, key=lambda one: ("*" in one.about, one.slug))}
     if len(known) < len(found):
-        raise ValueError("two incidents have the same slug")
+        raise ValueError("two known issues have the same slug")
     return known
 
 
 def known(relation: Mapping[str, Iterable[str]]) -> Mapping[str, KnownIssue]:
-    """Return all known issues, each with the scenarios that its faults turn red (`faults.fault.relation`)."""
+    """Return all known issues, each extended with the scenarios that its faults break (`faults.fault.relation`)."""
     return {
         slug: replace(each, about=tuple(dict.fromkeys((*each.about, *relation.get(slug, ())))))
         for slug, each in discover().items()
@@ -75,21 +73,24 @@ def known(relation: Mapping[str, Iterable[str]]) -> Mapping[str, KnownIssue]:
 
 
 def candidates(scenario: Name, proven: Iterable[str]) -> tuple[str, ...]:
-    """Return the possible causes where none was identified: those of its faults, and those that name its id."""
+    """Return the slugs of possible causes for an undiagnosed failure.
+
+    These are the causes shown by fault injection (`proven`), and the known issues that list the scenario's ID.
+    """
     named = (slug for slug, each in discover().items() if each.names(scenario))
     return tuple(dict.fromkeys((*proven, *named)))
 
 
 def identified(evidence: Evidence, relation: Mapping[str, Iterable[str]]) -> bool:
-    """Tell whether a cause of this scenario, or of its feature, matches."""
+    """Return whether the evidence matches a known issue that is specific to this scenario or its feature."""
     close = (each for each in known(relation).values() if each.breadth(evidence.scenario) < CHAPTER)
     return any(each.matches(evidence) for each in close)
 
 
 class Naming:
-    """Identifies the causes of a run's red scenarios, in the order in which they ended.
+    """Identifies the root causes of a run's failed scenarios, in the order in which the scenarios finished.
 
-    For a scenario without a snapshot of its own, the last snapshot before it counts.
+    A scenario without its own snapshot is evaluated against the most recent earlier snapshot.
     """
 
     def __init__(self, relation: Mapping[str, Iterable[str]], read: Read = text_of) -> None:
@@ -99,9 +100,10 @@ class Naming:
         self._latest: tuple[Scenario, Evidence] | None = None
 
     def causes(self, scenario: Scenario) -> tuple[str, ...]:
-        """Return the slugs of the causes that match a red scenario; an underlying one first, then the most specific.
+        """Return the slugs of the known issues that match a failed scenario.
 
-        Several that can explain its whole chapter at most only resemble the cause: then none is returned.
+        Underlying issues come first, then the most specific ones. If the best matches are tied and apply to a whole
+        category or more, the diagnosis is ambiguous and nothing is returned.
         """
         if not scenario.verdict.red:
             return ()
@@ -119,9 +121,10 @@ class Naming:
         return () if vague else tuple(sorted(found, key=breadths.__getitem__))
 
     def issues(self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]) -> list[Finding]:
-        """Return the closest of these known issues with their objects; of an underlying one, only that.
+        """Return findings for the most specific of these known issues, or only for the first if it is underlying.
 
-        One is only a suspect if its evidence is not confirmed, or if no fault connects it with the scenario's feature.
+        A finding is marked as a suspect if its evidence is not confirmed, or if no fault links the issue to the
+        scenario's feature.
         """
         evidence = self._evidence(scenario)
         matching = [self._known[slug] for slug in slugs]
@@ -141,9 +144,9 @@ class Naming:
         return list(by_subject.values())
 
     def root(self, scenario: Scenario) -> str:
-        """Return the cause of which a failure without a cause of its own is a consequence; "" if there is not one.
+        """Return the slug of the known issue that blocks a host that the scenario could not reach.
 
-        It is a consequence if a cause closes a host that the scenario could not reach.
+        This explains failures that have no cause of their own. Returns "" unless exactly one issue qualifies.
         """
         failed = [each for each in scenario.steps if each.error]
         evidence = self._evidence(scenario)
@@ -167,7 +170,7 @@ class Naming:
 
 
 def _completed(snapshots: Mapping[type, object], earlier: Mapping[type, object]) -> Mapping[type, object]:
-    """Return the snapshots, with each field that one of them could not observe as an earlier one observed it."""
+    """Return the snapshots, with unavailable fields filled in from the earlier snapshots."""
     found: dict[type, object] = {**earlier, **snapshots}
     for kind in snapshots.keys() & earlier.keys():
         new, old = cast("Any", snapshots[kind]), earlier[kind]
@@ -181,7 +184,7 @@ def _underlies(issue: KnownIssue, evidence: Evidence) -> bool:
 
 
 def _may_follow_from_an_outage(scenario: Scenario, evidence: Evidence) -> bool:
-    """A step that has seen what it asked for, and found it wrong, does not fail because a node or the API is down."""
+    """Return whether a node or API outage could explain the failure. An outage cannot explain a wrong value."""
     waited_in_vain = any(step.error and step.fact is not None for step in scenario.steps)
     return scenario.verdict is not model.Verdict.FAIL or waited_in_vain or _out_of_reach(evidence)
 
@@ -201,7 +204,7 @@ def _names(text: str, host: str) -> bool:
 
 
 def name_of(scenario: Scenario) -> Name:
-    """Return the name of a scenario of the record."""
+    """Return the stable name of a recorded scenario."""
     feature = scenario.feature_file.removeprefix("features/").removesuffix(".feature")
     known, _, row = scenario.id.partition("[")
     return Name(feature, known, row.removesuffix("]"))
@@ -232,7 +235,7 @@ def looks_of(scenario: Scenario, read: Read) -> Mapping[type, object]:
 
 @lru_cache(maxsize=64)
 def _look(text: str) -> object | None:
-    """Decode a snapshot once: scenarios that fail together have the same."""
+    """Decode a snapshot. The result is cached because scenarios that fail together share snapshots."""
     try:
         return facts.decode(json.loads(text))
     except ValueError:

@@ -1,4 +1,4 @@
-"""Values of probes as JSON: encoded for the record of a run, and decoded to the same type.
+"""Encodes probe results as JSON for the run record, and decodes them back to their original types.
 
 A dataclass, a named tuple or an enumeration becomes ``{"type": "probes.storage.StorageClass", "fields": {...}}``; all
 else becomes plain JSON. Fields with ``repr=False`` may hold secrets, and are encoded as empty. Of bytes only the length
@@ -38,17 +38,17 @@ JSON = Any
 _ROOMS = ("probes", "inventory", "diagnosis", "health", "findings", "kube", "tracing")
 _FINDING = "probes.findings.Finding"
 _DEFECT = "health.model.Defect"
-"""The findings of analyzers in the records of earlier releases."""
+"""The type name under which earlier releases recorded analyzer findings."""
 _TYPE, _FIELDS = "type", "fields"
 _STORED = {"Observations": "Look", "Unavailable": "Unseen"}
-"""Classes of this package by the names that records have for them, and that their modules keep."""
+"""Maps class names in this package to the names used in run records, which remain available as aliases."""
 _DEEP = 24
 """Values that are nested more deeply are encoded as text."""
 _AS_TEXT = (date, IPv4Address, IPv6Address, IPv4Network, IPv6Network, PurePath)
 
 
-def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - a table
-    """Return a value as JSON; one of an unknown kind becomes its ``str``."""
+def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - one branch per type
+    """Return a value as JSON. A value of an unsupported type is converted with ``str``."""
     if depth > _DEEP:
         return str(value)
     within = depth + 1
@@ -58,7 +58,7 @@ def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - a ta
         case None | bool() | int() | float():
             return value
         case str():
-            return str(value)  # xdist sends no subclass, such as `Ref`
+            return str(value)  # xdist cannot serialize str subclasses such as `Ref`
         case Finding():
             return {_TYPE: _FINDING, _FIELDS: codec.to_json(cause_of(value))}
         case bytes():
@@ -127,9 +127,9 @@ def _is_typed(document: object) -> bool:
 
 
 def decode(document: JSON) -> object | None:
-    """Return the encoded value; None if its type has changed or no longer exists.
+    """Decode a recorded value. Returns None if its type has changed or no longer exists.
 
-    Plain JSON is returned as it is, with the typed values in it decoded.
+    Plain JSON is returned unchanged, except that typed values nested in it are decoded.
     """
     if isinstance(document, list):
         return [decode(one) for one in cast("list[JSON]", document)]
@@ -145,7 +145,7 @@ def decode(document: JSON) -> object | None:
     return _made(str(known[_TYPE]), decoded)
 
 
-def _made(name: str, fields: dict[str, Any]) -> object | None:  # noqa: PLR0911 - a table
+def _made(name: str, fields: dict[str, Any]) -> object | None:  # noqa: PLR0911 - one branch per type
     if name == "dict":
         return dict(fields.get("items", ()))
     if name == "bytes":
@@ -181,7 +181,7 @@ def _adapter(kind: type) -> TypeAdapter[Any]:
 
 @cache
 def _resolved(name: str) -> type | None:
-    """Return a class of this project by its name; a record can import nothing else."""
+    """Return the class with this recorded name. A record can only import classes from the allowed packages."""
     if name in {_FINDING, _DEFECT}:
         return Finding
     module, _, kind = name.rpartition(".")

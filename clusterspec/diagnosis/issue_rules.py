@@ -104,7 +104,7 @@ DELETED_WHILE_IN_USE = Rule(
 HELM_RELEASE_PENDING = Rule(
     "HelmReleasePending",
     summary="The latest revision of a Helm release is still pending when a scenario fails.",
-    remediation="Read `helm history` and `flux events`, and correct in Git the object for which Helm waits.",
+    remediation="Use `helm history` and `flux events` to find the object that Helm is waiting for, and fix it in Git.",
     failing="A release stays in pending-upgrade.",
     harmless="The latest revision is deployed.",
 )
@@ -177,7 +177,7 @@ KUBELET_UNRESPONSIVE = Rule(
 KUBELET_STOPPED = Rule(
     "KubeletStopped",
     summary="A node is Ready, but its kubelet service is stopped or refuses connections.",
-    remediation="Reboot the node. Trust a node only when a new pod starts on it.",
+    remediation="Reboot the node, then verify that a new pod starts on it.",
     failing="The kubelet service has failed, and the node's lease is still renewed.",
     harmless="The inventory lists `kubelets` in `out_of_reach.places`, and connections are refused.",
 )

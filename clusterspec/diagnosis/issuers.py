@@ -1,4 +1,4 @@
-"""The issuers of cert-manager as the objects of causes."""
+"""Formats cert-manager issuers as object names for findings."""
 
 from __future__ import annotations
 
@@ -6,12 +6,12 @@ from clusterspec.probes.pki.cert_manager import CertificateResource
 
 
 def issuer_called(namespace: str, name: str) -> str:
-    """Return an issuer as findings name it."""
+    """Return "Issuer NAMESPACE/NAME", or "ClusterIssuer NAME" if there is no namespace."""
     return f"Issuer {namespace}/{name}" if namespace else f"ClusterIssuer {name}"
 
 
 def issuer_of(host: str, resources: tuple[CertificateResource, ...]) -> str:
-    """Return the issuer of a host's own Certificate, or else of its wildcard, as findings name it; "" without one."""
+    """Return the issuer of the Certificate for a host, falling back to a wildcard Certificate; "" if none exists."""
     for name in (host, f"*.{host.partition('.')[2]}"):
         for certificate in resources:
             if name in certificate.names:

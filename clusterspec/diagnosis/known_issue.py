@@ -19,17 +19,17 @@ CHAPTER = 2
 ANY_SCENARIO = 3
 NONE = 4
 EACH = "*"
-"""In `KnownIssue.object` and `KnownIssue.host`: each value that it finds."""
+"""Placeholder in `KnownIssue.object` and `KnownIssue.host` for each value that `KnownIssue.finds` returns."""
 _KEY = re.compile(r"\{([\w.-]+)\}")
 
 
 @dataclass(frozen=True, slots=True)
 class Evidence:
-    """The evidence of one failed scenario.
+    """The evidence recorded for one failed scenario.
 
-    observed: the facts of its observations, and the last observation of a failed wait (`diagnosis.facts`).
-    snapshots: the snapshot of each chapter after the failure, by type.
-    findings: the violations of the scenario's decision in the owner's repository.
+    observed: the scenario's encoded observations, including the last poll of a failed wait (`diagnosis.facts`).
+    snapshots: the snapshot of each category after the failure, keyed by type.
+    findings: the violations that the scenario's repository check reported.
     """
 
     scenario: Name
@@ -42,12 +42,12 @@ class Evidence:
         return tuple(facts.facts(list(self.observed), kind))
 
     def named(self, kind: type[T]) -> dict[str, T]:
-        """Return those that a step has recorded in a table, by their keys, such as host names."""
+        """Return the observed values of a type that a step recorded in a mapping, with keys such as hostnames."""
         tables = (cast("dict[str, facts.JSON]", each) for each in self.observed if isinstance(each, dict))
         return {key: one for each in tables for key in each for one in facts.facts(each[key], kind)}
 
     def snapshot(self, kind: type[T]) -> T | None:
-        """Return the snapshot of a chapter; None without one."""
+        """Return the snapshot of this type, or None if it was not recorded."""
         return cast("T | None", self.snapshots.get(kind))
 
 
@@ -65,24 +65,24 @@ def always(_evidence: Evidence) -> bool:
 
 
 def nothing(_evidence: Evidence) -> frozenset[str]:
-    """Return no host."""
+    """Return an empty set. This is the default for `KnownIssue.closes` and `KnownIssue.finds`."""
     return frozenset()
 
 
 def contradicted(evidence: Evidence) -> bool:
-    """Tell whether the owner's repository violates the scenario's decision."""
+    """Return whether the scenario's repository check reported a violation that is not waived."""
     return any(each.level == "violation" and not each.waived for each in evidence.findings)
 
 
 def contradicted_in(aspect: str) -> Callable[[Evidence], bool]:
-    """Return a match: the repository violates this requirement of the decision."""
+    """Return a predicate that is true if the repository violates this aspect of the scenario's check."""
     return lambda evidence: any(
         each.aspect == aspect and each.level == "violation" and not each.waived for each in evidence.findings
     )
 
 
 def on(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
-    """Return a match on a chapter's snapshot; without a snapshot it is false."""
+    """Return a predicate that evaluates a snapshot of this type, and is false if there is none."""
 
     def matches(evidence: Evidence) -> bool:
         found = evidence.snapshot(kind)
@@ -92,17 +92,17 @@ def on(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
 
 
 def within(kind: type[T], find: Callable[[T], Iterable[object]]) -> Finds:
-    """Return what finds objects in a chapter's snapshot."""
+    """Return a function that finds the affected objects in a snapshot of this type."""
     return lambda evidence: () if (found := evidence.snapshot(kind)) is None else find(found)
 
 
 def among(kind: type[T], wrong: Callable[[T], object]) -> Finds:
-    """Return what finds the wrong ones among the observed values of a type."""
+    """Return a function that selects the affected objects from the observed values of this type."""
     return lambda evidence: filter(wrong, evidence.facts(kind))
 
 
 def either(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool]:
-    """Return a match that is true when one of these is."""
+    """Return a predicate that is true if any of these predicates is."""
     return lambda evidence: any(each(evidence) for each in matches)
 
 
@@ -112,24 +112,24 @@ class KnownIssue:
 
     cause: what a match establishes. If `observation` is set, it is only the likely explanation, and is labelled so.
     observation: what a match establishes, if `cause` goes beyond that.
-    remediation: what to do. It is given only for a confirmed cause, because it may restore, delete or open something.
-    inspection: what to do while it is only a suspect: a step that only looks. It may have keys of the inventory in
-        braces, `{name}` for the name of the object, and `{describe}` for the command that describes it.
-    confirms: tells whether a match is proven; otherwise it is a suspect. That a port cannot be reached proves nothing.
+    remediation: the fix. It is shown only for a confirmed cause, because it may restore, delete or expose something.
+    inspection: a read-only step, shown while the cause is unconfirmed. It may contain inventory keys in braces,
+        `{name}` for the object's name, and `{describe}` for the command that describes the object.
+    confirms: returns whether a match is proven rather than suspected. An unreachable port alone is not proof.
     describes: returns the observation with its actual and expected values, or "" to use the fixed text.
-    matches: tells from typed facts whether this is the cause; false when they were not observed.
-    about: the scenarios that it can explain beside those that its faults turn red, as patterns of `Name.matches`.
-    closes: returns the public hosts that clients cannot use because of it.
-    underlies: nodes and pods fail in its wake, so it precedes the other causes that match.
-    reproduce: the command that reproduces it in the lab, or "".
-    unproven: why no fault reproduces it, or "".
-    finds: returns the objects with this issue, as values of probes or by name; if there is one, the issue matches too.
-    object: its object, with keys of the inventory in braces, and `*` for each one that `finds` returns.
-    host: likewise, the only website that it concerns. A found value with `hosts`, such as an Ingress, names its own.
-    hides: likewise, the objects whose findings are only its symptoms.
-    reasons: the only reasons of traced causes that it can be behind; empty for any.
-    is_structural: it lies between objects, so that a finding of one of them does not say what its remediation mends.
-    breaks_tls: it belongs to a broken certificate of one of its hosts, if that is seen too.
+    matches: returns whether the evidence shows this cause; false if the required facts were not observed.
+    about: `Name.matches` patterns for scenarios that the issue can explain, besides those that its faults break.
+    closes: returns the public hosts that the issue makes unusable for clients.
+    underlies: the issue makes nodes and pods fail, so it takes precedence over other matching causes.
+    reproduce: the command that reproduces the issue in the lab, or "".
+    unproven: the reason why no fault reproduces the issue, or "".
+    finds: returns the affected objects as probe results or names. A non-empty result also counts as a match.
+    object: a template for the object name, with inventory keys in braces and `*` for each result of `finds`.
+    host: a template for the affected website. If empty, the `hosts` attribute of the affected object is used.
+    hides: templates for the objects whose findings are only symptoms of this issue.
+    reasons: the reasons of the traced findings that the issue can explain; empty means any reason.
+    is_structural: the issue is a relation between objects, so a finding about one object does not describe it.
+    breaks_tls: the issue is grouped with a certificate failure on one of its hosts, if that was also observed.
     """
 
     slug: str
@@ -166,7 +166,7 @@ class KnownIssue:
         return observed or self.cause
 
     def findings(self, evidence: Evidence, settings: Mapping[str, str]) -> tuple[ObjectFinding, ...]:
-        """Return it for each of its objects. settings: the keys of the inventory with their values."""
+        """Return one finding per affected object. `settings` maps inventory keys to their values."""
         pattern = filled(self.object, settings)
         found = {_named(pattern, value): value for value in self.finds(evidence)} or {pattern.strip(" *"): ""}
         message = self.format_message(self.describes(evidence) if self.describes else "")
@@ -190,7 +190,7 @@ class KnownIssue:
         return tuple(getattr(value, "hosts", ()))
 
     def as_suspect(self, finding: ObjectFinding, settings: Mapping[str, str]) -> ObjectFinding:
-        """Return one of its findings as a suspect, with the step that only looks in place of the remediation."""
+        """Mark a finding as unconfirmed, and replace its remediation with the read-only inspection step."""
         words = {
             **settings,
             "name": finding.object.name,
@@ -199,12 +199,12 @@ class KnownIssue:
         return replace(finding, suspect=True, remediation=filled(self.inspection, words))
 
     def can_be_behind(self, traced: ObjectFinding) -> bool:
-        """Tell whether it can be the cause of what was traced."""
+        """Return whether this issue can be the root cause of a traced finding."""
         names = (traced.reason, *(traced.rule.former_reasons if traced.rule else ()))
         return not self.reasons or any(name in self.reasons for name in names)
 
     def names(self, scenario: Name) -> bool:
-        """Tell whether `about` has the scenario's id, and not only its feature or chapter."""
+        """Return whether `about` lists the scenario's ID, and not only its feature or category."""
         return any(each.partition("[")[0] == scenario.id for each in self.about)
 
     def explains(self, scenario: Name) -> bool:
@@ -212,12 +212,16 @@ class KnownIssue:
         return self.breadth(scenario) < NONE
 
     def breadth(self, scenario: Name) -> int:
-        """Return how `about` has a scenario: 0 by its id, 1 its feature, `CHAPTER`, 3 by "*"; `NONE` if not."""
+        """Return how specifically `about` matches a scenario; lower is more specific.
+
+        The result is 0 for its ID, 1 for its feature, `CHAPTER` for its category, `ANY_SCENARIO` for "*", and `NONE`
+        for no match.
+        """
         return min((_breadth(each) for each in self.about if scenario.matches(each)), default=NONE)
 
 
 def of(usual: str, *issues: KnownIssue, inspection: str = "") -> tuple[KnownIssue, ...]:
-    """Return a chapter's known issues; those without an object or an inspection have the chapter's."""
+    """Return a category's known issues, with defaults filled in for `object` and `inspection`."""
     return tuple(
         replace(issue, object=issue.object or usual, inspection=issue.inspection or inspection)
         for issue in issues
@@ -225,12 +229,12 @@ def of(usual: str, *issues: KnownIssue, inspection: str = "") -> tuple[KnownIssu
 
 
 def filled(pattern: str, settings: Mapping[str, str]) -> str:
-    """Return the name of an object with the inventory's values for its keys in braces."""
+    """Replace the inventory keys in braces with their values."""
     return _KEY.sub(lambda key: settings.get(key[1]) or _usual(key[1]), pattern)
 
 
 def _usual(key: str) -> str:
-    """A service's workload has the name of its table, unless the inventory has another."""
+    """Return the text for an unset key. A workload name defaults to the name of its `[services]` table."""
     return key.split(".")[-2] if key.endswith(".workload") else f"[{key}]"
 
 

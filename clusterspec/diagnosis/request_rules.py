@@ -1,4 +1,4 @@
-"""What only a request shows: where it ends on its way."""
+"""Rules for the point at which a request fails on its way from the client to the application."""
 
 from __future__ import annotations
 
@@ -6,26 +6,26 @@ from clusterspec.findings.rule import Rule
 
 NAME_NOT_RESOLVED = Rule(
     "NameNotResolved",
-    summary="The client's resolver has no address for a host.",
-    remediation="Check the delegation of the zone, and that the name is published.",
-    failing="The VPS answers the name, and the client's resolver does not.",
-    harmless="The name resolves, and its website answers with an error.",
+    summary="The client's DNS resolver returns no address for a host.",
+    remediation="Check the zone's delegation, and check that the DNS record exists.",
+    failing="The name server on the VPS resolves the hostname, but the client's resolver does not.",
+    harmless="The hostname resolves, but the website returns an error.",
     shallow=True,
 )
 NAME_NOT_PUBLISHED = Rule(
     "NameNotPublished",
     summary="Neither the primary name server nor the VPS has a record for a host.",
-    remediation="Find out why its record is not written: read the log of what publishes names.",
+    remediation="Read the log of the controller that publishes DNS records, such as external-dns.",
     failing="external-dns has not written the record of a new Ingress.",
     harmless="The primary has the record, and so does the VPS.",
     shallow=True,
 )
 NAME_SERVER_SILENT = Rule(
     "NameServerSilent",
-    summary="A name server of the zone does not answer.",
-    remediation="See whether the name server runs and can be reached, and read its log.",
+    summary="A name server of the zone does not respond.",
+    remediation="Check that the name server is running and reachable, and read its log.",
     failing="A query to the VPS times out.",
-    harmless="The VPS answers that the name does not exist.",
+    harmless="The VPS responds with NXDOMAIN.",
     shallow=True,
 )
 ZONE_OUTDATED = Rule(
@@ -38,10 +38,10 @@ ZONE_OUTDATED = Rule(
 )
 WRONG_ADDRESS = Rule(
     "WrongAddress",
-    summary="On the internet, a host of the domain resolves to an address that is not the VPS' and does not answer.",
-    remediation="Publish the address of the VPS for this name.",
+    summary="In public DNS, a host of the domain resolves to an unreachable address instead of the VPS.",
+    remediation="Point the DNS record to the address of the VPS.",
     failing="The record has the private address of the ingress controller.",
-    harmless="The record has the address of a CDN, which answers.",
+    harmless="The record points to a CDN that serves the website.",
     shallow=True,
 )
 HOST_OUTSIDE_ZONE = Rule(
@@ -53,15 +53,15 @@ HOST_OUTSIDE_ZONE = Rule(
 )
 NO_CONNECTION = Rule(
     "NoConnection",
-    summary="The address of a host accepts no connection.",
-    remediation="Check that its server runs, and that no packet filter is in the way.",
+    summary="The address of a host does not accept connections.",
+    remediation="Check that the server is running, and that no firewall blocks the connection.",
     failing="Port 443 of the VPS refuses connections.",
-    harmless="The port accepts the connection, and the answer is HTTP 503.",
+    harmless="The port accepts the connection, and the server returns HTTP 503.",
     shallow=True,
 )
 TUNNEL_BROKEN = Rule(
     "TunnelBroken",
-    summary="The VPS does not reach the ingress VIP, which answers at home.",
+    summary="The ingress VIP responds on the local network, but the VPS cannot reach it.",
     remediation="Check the tunnel, and that the VPS has the route to the VIPs.",
     failing="No node advertises the route to the tailnet.",
     harmless="The VPS connects to the VIP through the tunnel.",
@@ -70,9 +70,9 @@ TUNNEL_BROKEN = Rule(
 )
 NOT_FORWARDED = Rule(
     "NotForwarded",
-    summary="A website works at the ingress VIP, and fails twice at the VPS.",
-    remediation="Read the configuration and the log of the VPS' proxy.",
-    failing="The proxy's map of names lacks the host.",
+    summary="A website works at the ingress VIP, but two requests through the VPS fail.",
+    remediation="Check the configuration and the log of the proxy on the VPS.",
+    failing="The host is missing from the proxy's SNI map.",
     harmless="The website has recovered since the first request.",
     shallow=True,
 )
@@ -85,16 +85,16 @@ TARGET_PORT_CLOSED = Rule(
 )
 ERROR_ANSWER = Rule(
     "ErrorAnswer",
-    summary="A website answers with an error, and no finding of its objects says why.",
-    remediation="Read the log of its pods, and that of the ingress controller.",
-    failing="A ready pod answers HTTP 500.",
+    summary="A website returns an HTTP error that no finding about its Kubernetes objects explains.",
+    remediation="Read the logs of the application's pods and of the ingress controller.",
+    failing="A ready pod returns HTTP 500.",
     harmless="A website redirects to its login page.",
     shallow=True,
 )
 LOGIN_REFUSED = Rule(
     "LoginRefused",
-    summary="An application or the identity provider shows an error at a login.",
-    remediation="Read the error of this login in the log of whatever shows it: application, proxy or provider.",
+    summary="An application or the identity provider shows an error during login.",
+    remediation="Look up the error in the log of the component that showed it: application, proxy or identity provider.",
     failing='The application shows "invalid_scope".',
     harmless="The scenario expects the login to be refused.",
     shallow=True,

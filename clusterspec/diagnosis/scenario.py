@@ -1,4 +1,4 @@
-"""How scenarios are named by faults, known issues and pins: by ids that outlive every rewording of a title."""
+"""Stable scenario names, used by faults, known issues and the pins file. They do not depend on scenario titles."""
 
 from __future__ import annotations
 
@@ -8,10 +8,11 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True, order=True)
 class Name:
-    """The name of one scenario, or of one row of an outline.
+    """The name of one scenario, or of one example row of a scenario outline.
 
-    feature: the path of its file below ``features/``, without the ending ("dns/zone_replication").
-    id: its tag ``@id:…``, unique in the specification ("axfr-complete"). row: the values of its row, joined by ", ".
+    feature: the feature file's path below ``features/``, without the extension ("dns/zone_replication").
+    id: the value of the scenario's unique ``@id:…`` tag ("axfr-complete").
+    row: the values of the example row, joined by ", ".
     """
 
     feature: str
@@ -19,15 +20,16 @@ class Name:
     row: str = ""
 
     def __str__(self) -> str:
-        """The stable id of the record: "axfr-complete[the VPS]"."""
+        """Return the ID used in run records, such as "axfr-complete[the VPS]"."""
         return f"{self.id}[{self.row}]" if self.row else self.id
 
     def matches(self, pattern: str) -> bool:
-        """Compare with one of these, in which `*` stands for any text.
+        """Return whether this name matches a pattern, in which `*` stands for any text.
 
-        "axfr-complete": the scenario, all its rows. "axfr-complete[the VPS]": such rows of it.
-        "dns/zone_replication", "dns/*": every scenario of such features. "identity/single_sign_on[Gitea]": such rows of
-        it. "*": every scenario.
+        "axfr-complete" matches all rows of a scenario, and "axfr-complete[the VPS]" only the given row.
+        "dns/zone_replication" and "dns/*" match every scenario in those features.
+        "identity/single_sign_on[Gitea]" matches the given row throughout a feature.
+        "*" matches every scenario.
         """
         place, bracket, row = pattern.partition("[")
         named = place in {"*", self.id} or ("/" in place and _like(self.feature, place))

@@ -1,4 +1,4 @@
-"""Which traced causes have a slug in `traced_issues.tsv`. The first signature that fits gives it."""
+"""Maps traced root causes to the slugs in `traced_issues.tsv`. The first matching signature wins."""
 
 from __future__ import annotations
 
@@ -26,10 +26,12 @@ _MISSING = (NOT_FOUND, KEY_NOT_FOUND)
 
 @dataclass(frozen=True, slots=True)
 class Signature:
-    """What the cause, or an object on its path, must be. An empty field allows anything.
+    """Conditions that a root cause, or an object on its dependency path, must meet. An empty field matches anything.
 
-    names: patterns with `*`. rules, own_reasons: its finding has one of these rules, or of these reasons of the
-    product. says: the product's message has one of these. down: it is a workload without a ready pod.
+    names: glob patterns for the object name.
+    rules, own_reasons: the finding has one of these rules, or one of these reasons reported by a controller.
+    says: the controller's message contains one of these strings.
+    down: the object is a workload without a ready pod.
     """
 
     slug: str
@@ -42,7 +44,7 @@ class Signature:
     down: bool = False
 
     def fits(self, cause: Finding) -> bool:
-        """Tell whether the cause has this signature, or one of the objects that fail because of it."""
+        """Return whether the cause, or an object that fails because of it, matches this signature."""
         if self.down:
             return any(link.ready == 0 and self._is_about(link.subject) for link in cause.path)
         if self.says:
@@ -51,7 +53,7 @@ class Signature:
         return itself or any(map(self._fits_link, cause.path))
 
     def _fits_link(self, link: Link) -> bool:
-        # A workload on the way only shows the symptom: one that crashes for lack of a Secret is named for the Secret.
+        # Skip workloads on the path, which only show symptoms: a crash due to a missing Secret is a Secret issue.
         return link.ready is None and self._is_about(link.subject) and self._has(None, link.note)
 
     def _is_about(self, ref: Ref) -> bool:
@@ -64,7 +66,7 @@ class Signature:
     def _has(self, rule: Rule | None, reason: str) -> bool:
         if not (self.rules or self.own_reasons) or reason in self.own_reasons:
             return True
-        # A link has only the reason; and an operator's own word may be that of a rule.
+        # A link has a reason but no rule, and a controller's reason may equal a rule name.
         return rule in self.rules or rule_of(reason) in self.rules
 
 
@@ -140,7 +142,7 @@ SIGNATURES = (
 
 
 def slug_of(cause: Finding) -> str:
-    """Return the slug of a traced cause; "" for a suspect, and if it has none."""
+    """Return the slug of a traced cause. An unconfirmed or unmatched cause without its own slug gives ""."""
     if cause.slug or cause.suspect:
         return cause.slug
     return next((signature.slug for signature in SIGNATURES if signature.fits(cause)), "")

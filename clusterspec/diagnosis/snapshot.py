@@ -1,8 +1,8 @@
-"""Looks at the platform after a failure: one frozen dataclass of probe values per chapter.
+"""Takes snapshots of the platform after a failure: one frozen dataclass of probe results per category.
 
-A chapter is a module of `diagnosis.chapters` with a dataclass ``Observations`` and a table ``COLLECTORS``, which has
-for each field the function of a `Context` that observes it. Each field is of type ``T | Unavailable``: an exception
-becomes ``Unavailable``. Observing changes nothing, and the result contains no secret.
+Each category is a module in `diagnosis.chapters` with an ``Observations`` dataclass and a ``COLLECTORS`` mapping from
+field names to functions that take a `Context`. Every field has the type ``T | Unavailable``; a collector that raises
+an exception yields ``Unavailable``. Collectors are read-only, and their results contain no secrets.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from clusterspec.probes.vantage import Vantage
 
 T = TypeVar("T")
 SECONDS = 30.0
-"""The time limit of all snapshots together."""
+"""Time limit for all snapshots together, in seconds."""
 QUICK = 3.0
 """Time limit of one request, in seconds."""
 API_SECONDS = 10.0
@@ -42,7 +42,7 @@ ON_NODE = 12.0
 _AT_ONCE = 24
 _LATE = "it took more than"
 _LISTED_WHOLE = ("daemonsets", "deployments", "ingresses", "nodes", "pods", "statefulsets")
-"""Some chapter needs all objects of these kinds, so the others get theirs from that list."""
+"""Kinds that at least one category lists in full. Other requests for them are served from that cached list."""
 _PLACE_BY_FIELD = {
     ("control_plane", "vip"): "api-vip",
     ("control_plane", "servers"): "api-servers",
@@ -77,14 +77,14 @@ def value_or(value: T | Unavailable | None, otherwise: T) -> T:
 
 
 class Once:
-    """Caches the answers of one snapshot, by the function that asks."""
+    """A thread-safe cache that runs each query only once per snapshot."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
         self._answers: dict[Hashable, Future[Any]] = {}
 
     def __call__(self, key: Hashable, ask: Callable[[], T]) -> T:
-        """Return the answer, or raise the exception, of the first call with this key."""
+        """Return the result, or raise the exception, of the first call with this key."""
         with self._lock:
             answer = self._answers.get(key)
             first = answer is None
@@ -98,8 +98,8 @@ class Once:
         return cast("T", answer.result())
 
 
-class _AskedOnce(Api):
-    """The API of one snapshot: each kind is listed once, and any other GET reaches the server once."""
+class _CachingApi(Api):
+    """An API client for one snapshot. It lists each kind once and sends every other GET request once."""
 
     def __init__(self, *given: Any, **named: Any) -> None:
         super().__init__(*given, **named)
@@ -112,13 +112,14 @@ class _AskedOnce(Api):
 
 @dataclass(frozen=True, slots=True)
 class Context:
-    """The observed platform.
+    """Gives collectors access to the platform.
 
-    vantages: by their names in the inventory; another one may have the place of the public internet.
-    in_pod: the vantage point inside a pod, by namespace and pod. on_node: the one on a node, by the node's name.
-    programs: the supervised services of each machine, by host; None where the provider does not supervise them.
-    administration: sends a GET to the identity provider's administration API, with a path below the realm, or an
-        absolute one (`/admin/...`); None where the inventory has no provider.
+    vantages: the vantage points by inventory name. Another vantage point may substitute for "internet".
+    in_pod: returns the vantage point inside a pod, given its namespace and name.
+    on_node: returns the vantage point on a node, given its name.
+    programs: returns the supervised services of each host; None if the provider does not supervise them.
+    administration: sends a GET to the identity provider's admin API. The path is relative to the realm, or absolute
+    (`/admin/...`). None if the inventory has no identity provider.
     """
 
     inventory: Strict
@@ -131,7 +132,7 @@ class Context:
     once: Once = field(default_factory=Once, repr=False, compare=False)
 
     def ask(self, question: Callable[[Api], T]) -> T:
-        """Return the result of a function for the API; it is called once per snapshot."""
+        """Call a function with the API client, and cache its result for this snapshot."""
         return self.once(question, lambda: question(self.api()))
 
     def workloads(self, *services: str) -> tuple[Workload, ...]:
@@ -144,7 +145,7 @@ class Context:
         return tuple(each for each in self.ask(kubernetes.workloads) if each.name in names)
 
     def stranger(self) -> Vantage:
-        """Return the public internet itself. Raises LeftOut if another vantage point has its place."""
+        """Return the real internet vantage point. Raises LeftOut if the inventory has only a substitute."""
         _ = self.inventory.vantages["internet"]
         return self.vantages["internet"]
 
@@ -156,8 +157,8 @@ class Context:
         workstation = self.vantages["workstation"]
         for place in (None, *(str(each.address) for each in self.inventory.controlplanes)):
             if kubernetes.api_health(workstation, self.kubeconfig, place, timeout=QUICK).answering:
-                return _AskedOnce(self.kubeconfig, workstation, address=place, timeout=API_SECONDS)
-        return _AskedOnce(self.kubeconfig, workstation, timeout=QUICK)
+                return _CachingApi(self.kubeconfig, workstation, address=place, timeout=API_SECONDS)
+        return _CachingApi(self.kubeconfig, workstation, timeout=QUICK)
 
 
 Collector = Callable[[Context], object]
@@ -165,7 +166,7 @@ Collector = Callable[[Context], object]
 
 @cache
 def places() -> Mapping[str, Any]:
-    """Return the modules of the chapters with a snapshot, by the chapter's name."""
+    """Return the modules that define snapshot collectors, keyed by category name."""
     found = (
         (each.name, importlib.import_module(f"{chapters.__name__}.{each.name}"))
         for each in pkgutil.iter_modules(chapters.__path__)
@@ -174,7 +175,7 @@ def places() -> Mapping[str, Any]:
 
 
 def snapshots(context: Context) -> Mapping[str, Any]:
-    """Return the snapshots by the chapters' names, after ``SECONDS`` at most. Never raises."""
+    """Collect the snapshot of every category within ``SECONDS``. Never raises."""
     return _snapshots(
         context, {name: (each.Observations, each.COLLECTORS) for name, each in places().items()}
     )
@@ -219,7 +220,7 @@ def _collect_field(key: tuple[str, str], collector: Collector, context: Context)
 
 
 def ran_out_of_time(snapshot: Any) -> bool:
-    """Tell whether the time limit of all snapshots ended before a field of this one was observed."""
+    """Return whether the overall time limit expired before all fields of this snapshot were collected."""
     values = (getattr(snapshot, each.name) for each in dataclasses.fields(snapshot))
     return any(isinstance(each, Unavailable) and each.because.startswith(_LATE) for each in values)
 
@@ -228,7 +229,7 @@ def tried(ask: Callable[[], T]) -> T | Unavailable:
     """Return the observation; an exception becomes `Unavailable`."""
     try:
         return ask()
-    except Exception as error:  # noqa: BLE001 - recorded as unseen
+    except Exception as error:  # noqa: BLE001 - recorded as unavailable
         return Unavailable(f"{type(error).__name__}: {error}")
 
 

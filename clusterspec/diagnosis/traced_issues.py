@@ -1,8 +1,8 @@
-"""The known issues that tracing or a rule finds, in `traced_issues.tsv`. Pins, tags and saved runs refer to them.
+"""Loads the known issues in `traced_issues.tsv`. Pins files, tags and saved runs refer to their slugs.
 
-`signatures` says which traced cause is which.
-The column ``rule`` is the aspect (``*``: any) that a repository violates in
-the scenario ``about``. A row with neither is what no observation shows; only `clusterspec explain` has it.
+An issue is detected either by root cause tracing (see `signatures`) or by a repository check. For a repository check,
+the ``about`` column is the scenario and the ``rule`` column is the violated aspect (``*`` for any). The remaining
+rows cannot be detected and appear only in `clusterspec explain`.
 """
 
 from __future__ import annotations
@@ -37,10 +37,10 @@ def _issue(row: Mapping[str, str]) -> KnownIssue:
         matches={"": never, "*": contradicted}.get(row["rule"]) or contradicted_in(row["rule"]),
         about=tuple(row["about"].split()),
         reproduce=row["fault"] and f"clusterspec lab run --profile conformance --fault {row['fault']}",
-        unproven="" if row["fault"] else "No fault of the lab has it.",
+        unproven="" if row["fault"] else "No lab fault reproduces this issue.",
     )
 
 
 def with_slug(cause: Cause) -> Cause:
-    """Return a cause of the walk with the first slug that fits it."""
+    """Return a traced cause with the slug of the first matching signature."""
     return replace(cause, slug=signatures.slug_of(finding_of(cause)))

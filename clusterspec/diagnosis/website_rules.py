@@ -1,4 +1,4 @@
-"""What only the requests to a published host show. `request_rules` has those about a request that ends on its way."""
+"""Rules for problems found by sending requests to published hosts. See `request_rules` for network failures."""
 
 from __future__ import annotations
 
@@ -6,143 +6,143 @@ from clusterspec.findings.rule import Rule
 
 NO_LISTENER = Rule(
     "NoListener",
-    summary="A host fails, and no listener of a Gateway accepts its route.",
+    summary="Requests to a host fail, and no Gateway listener accepts its route.",
     remediation="Correct the route's parentRefs or hostnames, or the listener's hostname or allowedRoutes.",
-    failing="The route names the section `https`, and the listener is called `websecure`.",
-    harmless="One of two Gateways of the route accepts it.",
+    failing="The route has sectionName `https`, but the listener is named `websecure`.",
+    harmless="The route refers to two Gateways, and one of them accepts it.",
 )
 DEFAULT_PAGE = Rule(
     "DefaultPage",
     summary=(
-        "The proxy answers for a host with a page of its own, and not the application. "
-        "It is a warning if the pod could not be asked, or if the two pages merely differ."
+        "The proxy serves its own default page for a host instead of the application. "
+        "This is a warning if the pod could not be queried directly, or if the two pages merely differ."
     ),
-    remediation="Find out why the route is not served: read its status, and the log of its controller.",
-    failing="The proxy answers 404, and the pod behind the route answers 200.",
-    harmless="An API answers 404 at `/`, through the proxy and at its pod.",
+    remediation="Check the route's status and its controller's log to find out why the route is not served.",
+    failing="The proxy returns 404, but the pod behind the route returns 200.",
+    harmless="An API returns 404 for `/`, both through the proxy and directly from its pod.",
     shallow=True,
 )
 REDIRECT_LOOP = Rule(
     "RedirectLoop",
-    summary="The redirects of a website do not end, or lead to a name that only the cluster knows.",
-    remediation="Tell the application its public URL, and that the proxy in front of it ends TLS.",
+    summary="A website redirects in a loop, or redirects to a cluster-internal hostname.",
+    remediation="Configure the application with its public URL and for TLS termination at the proxy.",
     failing="An application that is reached by HTTP redirects every request to HTTPS.",
     harmless="A website sets a cookie and redirects to itself once.",
     shallow=True,
 )
 FAILS_SOMETIMES = Rule(
     "FailsSometimes",
-    summary="A website has failed a request, and answered the next one.",
+    summary="A request to a website failed, but the next request succeeded.",
     remediation="",
-    failing="One of two pods answers HTTP 500.",
-    harmless="Both requests are answered.",
+    failing="One of two pods returns HTTP 500.",
+    harmless="Both requests succeed.",
     level="warning",
 )
 SERVED_CERTIFICATE_INVALID = Rule(
     "ServedCertificateInvalid",
     summary="A browser would reject the certificate that a host presents at one of its addresses.",
-    remediation="Give its listener or Ingress a valid certificate for this host.",
-    failing="The proxy presents its default certificate, which names another host.",
-    harmless="A wildcard certificate names the host.",
+    remediation="Configure a valid certificate for this host on the Gateway listener or Ingress.",
+    failing="The proxy presents its default certificate, which is for a different hostname.",
+    harmless="A wildcard certificate covers the host.",
     shallow=True,
 )
 PRIVATE_AUTHORITY = Rule(
     "PrivateAuthority",
-    summary="The certificate of a host is of the cluster's own authority, which this machine does not trust.",
+    summary="A host's certificate is signed by the cluster's private CA, which this machine does not trust.",
     remediation="Set cluster.ca_file in inventory.toml to the CA certificate, or add it to the system trust store.",
-    failing="A cert-manager issuer of the type `ca` has signed it.",
-    harmless="`cluster.ca_file` names that authority.",
+    failing="The certificate is signed by a cert-manager issuer of type `ca`.",
+    harmless="`cluster.ca_file` contains that CA certificate.",
     level="warning",
 )
 SERVED_CERTIFICATE_ENDING = Rule(
     "ServedCertificateEnding",
-    summary="The certificate that a host presents expires within ten days, and no renewal is planned before then.",
-    remediation="Renew it; if its Secret has a newer one, find out why the proxy does not load that.",
+    summary="The certificate that a host presents expires within ten days, and no renewal is scheduled before then.",
+    remediation="Renew the certificate. If its Secret already has a newer one, find out why the proxy has not loaded it.",
     failing="The proxy still presents the certificate that was replaced three weeks ago.",
-    harmless="It lasts for six days in all, and cert-manager will renew it in two.",
+    harmless="The certificate has a six-day lifetime, and cert-manager will renew it in two days.",
     shallow=True,
 )
 ENCODED_PATH_REFUSED = Rule(
     "EncodedPathRefused",
     summary=(
-        "The proxy refuses a path with an encoded character, which the application takes. "
-        "It is a warning if the proxy redirects, or if the pod could not be asked and `%23` passes."
+        "The proxy rejects a percent-encoded path that the application accepts. "
+        "This is a warning if the proxy redirects, or if the pod could not be queried and `%23` is accepted."
     ),
-    remediation="Allow it in the proxy: Traefik's `encodedCharacters`, Envoy Gateway's `escapedSlashesAction`.",
-    failing="The proxy answers 400 to `%23`, so that no Matrix room is found by its alias.",
-    harmless="The application itself answers 400 to `%2F`.",
+    remediation="Allow the encoded character in the proxy: `encodedCharacters` in Traefik, `escapedSlashesAction` in Envoy Gateway.",
+    failing="The proxy returns 400 for `%23`, so Matrix room aliases cannot be resolved.",
+    harmless="The application itself returns 400 for `%2F`.",
 )
 UPLOAD_REFUSED = Rule(
     "UploadRefused",
     summary=(
-        "The proxy refuses a request of 5 MB, which the application takes. "
-        "It is a warning unless an object sets the limit, or `upload_megabytes` in the inventory demands a size."
+        "The proxy rejects a 5 MB request that the application accepts. This is a warning unless "
+        "a Kubernetes object sets the limit, or the inventory requires a size with `upload_megabytes`."
     ),
-    remediation="Raise the limit of the proxy for the size of a request's body.",
+    remediation="Raise the proxy's request body size limit.",
     failing="A Middleware has `maxRequestBodyBytes: 1000000`.",
-    harmless="The application itself answers 413.",
+    harmless="The application itself returns 413.",
 )
 WEBSOCKET_REFUSED = Rule(
     "WebSocketRefused",
-    summary="A pod accepts a WebSocket, and the same request through the proxy gets none.",
-    remediation="Let every proxy on the way pass the headers Upgrade and Connection.",
-    failing="A filter of the route removes the header Upgrade.",
-    harmless="The proxy asks for a login first.",
+    summary="A pod accepts a WebSocket upgrade, but the same request fails through the proxy.",
+    remediation="Configure every proxy on the path to forward the Upgrade and Connection headers.",
+    failing="A route filter removes the Upgrade header.",
+    harmless="The proxy requires a login first.",
 )
 LOGIN_NOT_ASKED = Rule(
     "LoginNotAsked",
-    summary="A policy, middleware or annotation demands a login at a path, and a stranger is served there without one.",
-    remediation="Check that the proxy applies it, and that the login server refuses a request without a session.",
-    failing="`auth-url` names a page that answers 200 to everybody.",
-    harmless="A stranger is sent to the identity provider.",
+    summary="A policy, middleware or annotation requires a login for a path, but anonymous requests are served.",
+    remediation="Check that the proxy applies the authentication setting, and that the authentication server rejects requests without a session.",
+    failing="`auth-url` points to a page that always returns 200.",
+    harmless="Unauthenticated users are redirected to the identity provider.",
 )
 PATH_WITHOUT_LOGIN = Rule(
     "PathWithoutLogin",
     summary=(
-        "A rule without a login serves a stranger from the same Service, at or below a path that asks for one. "
-        "It is a warning if the open path has a route of its own; `public_paths` in the inventory exempts it."
+        "A routing rule without authentication exposes the same Service at or below a path that requires a login. "
+        "This is a warning if the open path has its own route; `public_paths` in the inventory exempts it."
     ),
-    remediation="Give this rule the same login, or accept the finding if the path is meant to be public.",
+    remediation="Add the same authentication to this rule, or accept the finding if the path is meant to be public.",
     failing="The rule for `/` has a login filter, and the rule for `/api` of the same route has none.",
-    harmless="`/api` has no filter, and the application answers 401 there.",
+    harmless="`/api` has no filter, but the application itself returns 401.",
 )
 INTERNAL_HOST_PUBLIC = Rule(
     "InternalHostPublic",
     summary=(
         "A host that is meant for the private network is served at a public address. "
-        "A host is internal by the name of its listener, Gateway or class, or by a cloud's annotation."
+        "A host counts as internal based on its listener, Gateway or class name, or on a cloud provider annotation."
     ),
-    remediation="Serve internal hosts at an address and a port to which nothing public is forwarded.",
+    remediation="Serve internal hosts on an address and port that receive no public traffic.",
     failing="The Gateways `internal` and `external` share one port of one proxy, which has a public address.",
-    harmless="Its name is in public DNS, with a private address.",
+    harmless="The hostname is in public DNS, but points to a private address.",
 )
 CALLBACK_NOT_SERVED = Rule(
     "CallbackNotServed",
-    summary="The address to which a login returns does not reach the application.",
-    remediation="Let a route pass the callback on, or correct the public URL in the application's settings.",
+    summary="The login callback URL is not routed to the application.",
+    remediation="Add a route for the callback path, or correct the public URL in the application's settings.",
     failing="The Ingress of Synapse has only `/_matrix`, and its callback is below `/_synapse`.",
-    harmless="The application answers 400 there, since the request has no code.",
+    harmless="The application returns 400 for the callback because the request has no authorization code.",
 )
 NO_LONGER_SERVED = Rule(
     "NoLongerServed",
     summary=(
-        "An earlier run was served at an address that is still needed, and this one is not. "
-        "It is a problem in the first run that sees it, and then a warning for a week."
+        "A URL that worked in an earlier run and is still needed no longer works. "
+        "This is a problem in the first run that detects it, and then a warning for a week."
     ),
-    remediation="Undo what has changed at the route, at its controller, or in the application's settings.",
-    failing="After a new `rewrite-target`, the path `/api` of a route answers 404.",
-    harmless="The path was taken out of the route, and nothing leads there.",
+    remediation="Revert the recent change to the route, its controller or the application's settings.",
+    failing="After a change to `rewrite-target`, the path `/api` returns 404.",
+    harmless="The path was removed from the route, and nothing refers to it.",
 )
 LOGIN_GONE = Rule(
     "LoginGone",
-    summary="An address that led an earlier run to a login no longer does.",
-    remediation="Restore the login at the route or in the application, unless its removal is meant.",
-    failing="The annotation `auth-url` is misspelt, and a stranger gets the page.",
+    summary="A URL that required a login in an earlier run no longer does.",
+    remediation="Restore authentication on the route or in the application, unless it was removed on purpose.",
+    failing="The `auth-url` annotation is misspelled, so unauthenticated users get the page.",
     harmless="The protected path was removed together with its application.",
 )
 LOGIN_ADDED = Rule(
     "LoginAdded",
-    summary="An address that was open to an earlier run asks for a login.",
+    summary="A URL that was public in an earlier run now requires a login.",
     remediation="",
     failing="A Middleware with `basicAuth` was added to the route.",
     harmless="A new path has a login from the start.",
@@ -150,9 +150,9 @@ LOGIN_ADDED = Rule(
 )
 UNPUBLISHED = Rule(
     "Unpublished",
-    summary="No route names a host or a path any more that an earlier run was served at.",
+    summary="A host or path that was served in an earlier run no longer appears in any route.",
     remediation="",
     failing="The Ingress was deleted.",
-    harmless="An HTTPRoute has taken the place of the Ingress.",
+    harmless="The Ingress was replaced by an HTTPRoute.",
     level="warning",
 )

@@ -1,1 +1,1 @@
-"""What is known of each chapter: its snapshot (`diagnosis.snapshot`) and its issues (`diagnosis.known_issue`)."""
+"""Snapshot collectors (`diagnosis.snapshot`) and known issues (`diagnosis.known_issue`) for each category."""

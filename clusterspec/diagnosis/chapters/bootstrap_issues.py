@@ -17,7 +17,7 @@ from clusterspec.diagnosis.snapshot import value_or
 
 
 def _circle(evidence: Evidence) -> list[str]:
-    """The dependencies have a cycle."""
+    """Return the objects to report for a dependency cycle, preferring Flux Kustomizations."""
     built, flux = evidence.snapshot(Observations), evidence.snapshot(gitops.Observations)
     needs = value_or(built.needs, None) if built else None
     of_flux = [f"Kustomization {each}" for each in gitops.cycle(flux)] if flux else []
@@ -39,7 +39,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="timeout-race",
-        symptom="A unit or Kustomization fails at its timeout, and its pods are ready soon after.",
+        symptom="A bootstrap unit or Kustomization times out, but its pods become ready soon afterwards.",
         observation="The Kustomization's health check failed, but all its workloads are ready now.",
         cause="The timeout is shorter than a normal startup.",
         remediation=issue_rules.HEALTH_CHECK_TIMEOUT_TOO_SHORT.remediation,

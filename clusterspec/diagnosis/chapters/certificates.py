@@ -1,4 +1,4 @@
-"""The certificates of the websites, and cert-manager's issuers, Certificates and their issuance."""
+"""Snapshot of the websites' TLS certificates and of cert-manager's issuers, Certificates and orders."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from clusterspec.probes.web import ingresses
 
 _HTTPS = 443
 _PARALLEL = 8
-"""Websites that are probed at the same time."""
+"""Maximum number of websites to probe concurrently."""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The planned ACME environment ("production"), and its directory URL."""
+    """The ACME environment that the inventory selects, such as "production", and its directory URL."""
 
     environment: str
     directory: str
@@ -31,9 +31,11 @@ class Plan:
 
 @dataclass(frozen=True, slots=True)
 class Website:
-    """TLS handshakes for one website. at: their time, in UTC.
+    """The TLS handshakes with one website.
 
-    shown: at the ingress VIP, verified with the roots of each environment, by its name. at_vps: at the VPS.
+    shown: handshakes at the ingress VIP, keyed by the ACME environment whose root CAs were used for verification.
+    at_vps: the handshake at the VPS.
+    at: the time of the handshakes, in UTC.
     """
 
     shown: Mapping[str, Handshake | NetworkFailure]
@@ -42,7 +44,7 @@ class Website:
 
     @property
     def authorities(self) -> frozenset[str]:
-        """The environments whose roots verify its chain."""
+        """The ACME environments whose root CAs verify the website's certificate chain."""
         found = {name: one for name, one in self.shown.items() if isinstance(one, Handshake)}
         return frozenset(name for name, one in found.items() if one.verified)
 
@@ -54,7 +56,7 @@ class Website:
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """websites: by host. issuance: with completed requests and orders."""
+    """The certificate snapshot. `websites` is keyed by host; `issuance` includes completed requests and orders."""
 
     plan: Plan | Unavailable
     websites: Mapping[str, Website] | Unavailable

@@ -18,19 +18,19 @@ from clusterspec.diagnosis.snapshot import value_or
 
 
 def _expired(snapshot: Observations) -> list[str]:
-    """A website has an expired certificate."""
+    """Return the hosts that present an expired certificate."""
     sites = value_or(snapshot.websites, {}).items()
     return [host for host, each in sites if each.own is not None and each.own.not_after < each.at]
 
 
 def _by_http(snapshot: Observations) -> list[str]:
-    """An issuer has an HTTP-01 solver."""
+    """Return the issuers that have an HTTP-01 solver."""
     issuers = value_or(snapshot.issuers, ())
     return [each.name for each in issuers for solver in each.solvers if "HTTP-01" in solver.challenges]
 
 
 class _CertificateOf(NamedTuple):
-    """The certificate of a website that has no Certificate."""
+    """Identifies the served certificate of a website that has no Certificate resource."""
 
     hosts: tuple[str]
 
@@ -39,7 +39,10 @@ class _CertificateOf(NamedTuple):
 
 
 def _mixed(snapshot: Observations) -> list[str | _CertificateOf]:
-    """The issuers of chains of another environment than the planned one; else all, if none has its directory."""
+    """Return the issuers whose served certificates come from the wrong ACME environment.
+
+    If there are none, and no issuer uses the expected directory URL, return all ACME issuers.
+    """
     plan = value_or(snapshot.plan, None)
     if plan is None:
         return []
@@ -60,14 +63,14 @@ KNOWN_ISSUES = of(
         observation="The VPS serves an older version of the zone than the primary name server.",
         cause="Zone transfers fail or are too infrequent, so DNS-01 records arrive late.",
         remediation="Find out why zone transfers to the VPS fail.",
-        inspection="Compare the answers to `dig SOA {cluster.domain}` of {vips.dns} and of {vantages.vps.address}.",
+        inspection="Compare `dig SOA {cluster.domain}` against {vips.dns} and against {vantages.vps.address}.",
         matches=on(dns.Observations, lambda snapshot: snapshot.frozen),
         object="NameServer vps",
         reproduce="clusterspec lab run --profile conformance --fault dns01_record_late",
     ),
     KnownIssue(
         slug="expired-certificate",
-        symptom="From one day to the next, browsers reject the website.",
+        symptom="Browsers suddenly reject the website's certificate.",
         observation="The website presents an expired certificate.",
         cause="The website has no Certificate resource, cert-manager is down, or ACME challenges keep failing.",
         remediation="Check that cert-manager is running, and read the status of its Challenges.",
@@ -98,7 +101,7 @@ KNOWN_ISSUES = of(
             "selects."
         ),
         cause="Certificates were not reissued after a switch between staging and production.",
-        remediation="Keep a single setting for the ACME environment, then reissue the certificates by `cmctl renew`.",
+        remediation="Keep a single setting for the ACME environment, then reissue the certificates with `cmctl renew`.",
         matches=contradicted,
         finds=within(Observations, _mixed),
         object="*",

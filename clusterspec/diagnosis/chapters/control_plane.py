@@ -27,10 +27,13 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The control plane at one moment. Tables are by the name of the control-plane node.
+    """A snapshot of the control plane. Mappings are keyed by node name, except for `leaders`.
 
-    vip, servers: the health of the API at its VIP and on each node. anonymous: the answer of each API server to an
-    anonymous request for its health. members: connections to etcd. leaders: by component. workloads: of all namespaces.
+    vip, servers: API health at the VIP and on each node.
+    anonymous: each API server's response to an unauthenticated health request.
+    members: the result of a TCP connection to each etcd member.
+    leaders: the leader lease of each component.
+    workloads: the workloads in all namespaces.
     """
 
     vip: ApiHealth | Unavailable
@@ -58,7 +61,7 @@ def _health(context: Context, place: str) -> ApiHealth:
 
 
 def _each(context: Context, ask: Callable[[str], T]) -> Mapping[str, T]:
-    """Ask all control-plane nodes by their addresses, at the same time."""
+    """Call a probe concurrently with the address of each control-plane node."""
     addresses = {each.name: str(each.address) for each in context.inventory.controlplanes}
     return at_once(lambda name: ask(addresses[name]), addresses)
 

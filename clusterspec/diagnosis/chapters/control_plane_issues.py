@@ -1,4 +1,4 @@
-"""Known causes of an API that does not answer, of missing leaders, and of open access."""
+"""Known causes of an unavailable API, missing leaders and unauthorized access."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ _ETCD = "etcd"
 _SCHEDULER = "kube-scheduler"
 _OK = 200
 _SOON = 30
-"""Days."""
+"""A certificate is reported if it expires within this many days."""
 
 
 def _unheld(snapshot: Observations) -> bool:
-    """The API does not answer at its VIP, but on a control-plane node."""
+    """Return whether the API responds on a control-plane node, but not at its VIP."""
     return snapshot.silent and any(each.answering for each in value_or(snapshot.servers, {}).values())
 
 
@@ -53,31 +53,31 @@ def _refusing(evidence: Evidence) -> dict[str, ServiceState]:
 
 
 def _server_down(evidence: Evidence) -> list[str]:
-    """The API answers at its VIP, and on one node the API server does not run."""
+    """Return the nodes whose API server is stopped while the API still responds at its VIP."""
     snapshot = evidence.snapshot(Observations)
     down = [name for name, each in _refusing(evidence).items() if each is not ServiceState.RUNNING]
     return down if snapshot and snapshot.answers else []
 
 
 def _bound_elsewhere(evidence: Evidence) -> list[str]:
-    """An API server runs, and refuses connections over IPv4."""
+    """Return the nodes whose API server is running but refuses IPv4 connections."""
     return [name for name, each in _refusing(evidence).items() if each is ServiceState.RUNNING]
 
 
 def _unreached_members(snapshot: Observations) -> list[str]:
-    """The members of etcd to which the workstation cannot connect. Many listen only on loopback, or are filtered."""
+    """Return the etcd members that the workstation cannot reach. They may be firewalled or bound to loopback."""
     return [
         name for name, outcome in value_or(snapshot.members, {}).items() if not isinstance(outcome, Connected)
     ]
 
 
 def _reaches_a_member(snapshot: Observations) -> bool:
-    """Only then does a closed port of another member say anything."""
+    """Return whether any etcd member is reachable. If none is, a closed port is no evidence of a failure."""
     return any(isinstance(outcome, Connected) for outcome in value_or(snapshot.members, {}).values())
 
 
 def _etcd_states(evidence: Evidence) -> dict[str, ServiceState]:
-    """What the supervisor of each node says of its etcd, where it could be asked."""
+    """Return the state of the etcd service on each node that reported its services."""
     machines = evidence.snapshot(nodes.Observations)
     if machines is None:
         return {}
@@ -90,7 +90,7 @@ def _stopped_members(evidence: Evidence) -> set[str]:
 
 
 def _lost_members(evidence: Evidence, snapshot: Observations) -> list[str]:
-    """The members that cannot be reached, without those that are known to run."""
+    """Return the unreachable etcd members, excluding members that are known to be running."""
     states = _etcd_states(evidence)
     return [name for name in _unreached_members(snapshot) if states.get(name) is not ServiceState.RUNNING]
 
@@ -107,7 +107,7 @@ def _api_reports_etcd_failed(snapshot: Observations) -> bool:
 
 
 def _member_down(evidence: Evidence) -> list[str]:
-    """Exactly one member of etcd accepts no connections, on a Ready node, and the API is ready at its VIP."""
+    """Return the only unreachable etcd member, provided that its node is Ready and the API responds at its VIP."""
     snapshot, machines = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
     if snapshot is None or machines is None or not snapshot.answers or not _reaches_a_member(snapshot):
         return []
@@ -117,7 +117,7 @@ def _member_down(evidence: Evidence) -> list[str]:
 
 
 def _quorum_lost(evidence: Evidence) -> list[str]:
-    """No API server is ready, and at least half of the members of etcd accept no connections."""
+    """Return the unreachable etcd members, if they are at least half of all members and no API server is ready."""
     snapshot = evidence.snapshot(Observations)
     # A server is ready only while its own check of etcd passes, which needs the quorum.
     if snapshot is None or any(answer.answering for answer in _api_answers(snapshot)):
@@ -130,7 +130,10 @@ def _quorum_lost(evidence: Evidence) -> list[str]:
 
 
 def _members_are_dead(evidence: Evidence) -> bool:
-    """Their supervisors say so; or the API's check of etcd fails, and the workstation reaches the other members."""
+    """Return whether the unreachable etcd members are confirmed to be down.
+
+    Either their nodes report the service as stopped, or the API's etcd check fails while other members are reachable.
+    """
     snapshot = evidence.snapshot(Observations)
     if snapshot is None:
         return False
@@ -149,7 +152,7 @@ def _count_members(evidence: Evidence) -> str:
 
 
 def _nowhere(program: str) -> Callable[[nodes.Observations], bool]:
-    """Return a match: some nodes have a service, and it runs on none of them."""
+    """Return a predicate that is true if the service exists on some nodes but is not running on any."""
 
     def matches(snapshot: nodes.Observations) -> bool:
         found = (snapshot.program(name, program) for name in value_or(snapshot.programs, {}))
@@ -160,9 +163,9 @@ def _nowhere(program: str) -> Callable[[nodes.Observations], bool]:
 
 
 def _nobody_schedules(evidence: Evidence) -> bool:
-    """The scheduler's lease has no holder, and a pod has no node.
+    """Return whether the scheduler lease has no holder while a pod is unscheduled.
 
-    The lease alone shows nothing: it is also free for a moment when the leader changes.
+    The lease alone is not enough evidence, because it is briefly unheld during a leader change.
     """
     snapshot = evidence.snapshot(Observations)
     lease = value_or(snapshot.leaders, {}).get(_SCHEDULER) if snapshot else None
@@ -170,19 +173,19 @@ def _nobody_schedules(evidence: Evidence) -> bool:
 
 
 def _open(snapshot: Observations) -> list[str]:
-    """An API server answers an anonymous request, and not with 401."""
+    """Return the API servers that respond to an unauthenticated request with a status other than 401."""
     answers = value_or(snapshot.anonymous, {}).items()
     return [name for name, each in answers if isinstance(each, Response) and each.status != UNAUTHORIZED]
 
 
 def _changes_others(evidence: Evidence) -> bool:
-    """A kubelet was allowed to change more than one node."""
+    """Return whether a kubelet was allowed to modify more than one node."""
     allowed = (each for each in evidence.facts(Allowed) if each.identity and each.identity.is_node)
     return len({each.path for each in allowed}) > 1
 
 
 def _reads_secrets(evidence: Evidence) -> bool:
-    """A service account without rights was allowed to read Secrets."""
+    """Return whether a ServiceAccount without permissions of its own was allowed to read Secrets."""
     return any(each.identity and not each.identity.is_node for each in evidence.facts(Allowed))
 
 
@@ -203,7 +206,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="apiserver-down",
-        symptom="The API answers at its VIP, but not on one control-plane node.",
+        symptom="The API responds at its VIP, but not on one control-plane node.",
         cause="The API server on this node is not running and refuses connections.",
         remediation="Read the API server's log, and check its certificates and its connection to etcd.",
         finds=_server_down,
@@ -232,7 +235,7 @@ KNOWN_ISSUES = of(
         cause="An etcd member is down.",
         remediation=issue_rules.ETCD_MEMBER_DOWN.remediation,
         inspection=(
-            "On {name}, see whether etcd runs and read its log. Its port may only be closed to the workstation."
+            "On {name}, check that etcd is running and read its log. A firewall may just be blocking the workstation."
         ),
         finds=_member_down,
         object="EtcdMember *",
@@ -243,11 +246,11 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="etcd-quorum-lost",
-        symptom="The API times out or answers with errors, and no pod is scheduled.",
+        symptom="The API times out or returns errors, and no pod is scheduled.",
         cause="At least half of the etcd members are down.",
         remediation=issue_rules.ETCD_QUORUM_LOST.remediation,
         inspection=(
-            "On {name}, see whether etcd runs and read its log. Its port may only be closed to the workstation."
+            "On {name}, check that etcd is running and read its log. A firewall may just be blocking the workstation."
         ),
         finds=_quorum_lost,
         object="EtcdMember *",
@@ -269,7 +272,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="leaderless-controller-manager",
-        symptom="New namespaces get no service account, workloads get no pods, and dead nodes stay Ready.",
+        symptom="New namespaces get no ServiceAccount, workloads get no pods, and failed nodes stay Ready.",
         cause="kube-controller-manager is not running on any node that reported its services.",
         remediation="Start the controller managers, and check their connection to the API.",
         matches=on(nodes.Observations, _nowhere("kube-controller-manager")),
@@ -279,7 +282,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="anonymous-api",
-        symptom="An anonymous request is answered 200, or 403 for system:anonymous, instead of 401.",
+        symptom="An unauthenticated request returns HTTP 200, or 403 for system:anonymous, instead of 401.",
         observation="The API server did not reject an unauthenticated request with HTTP 401.",
         cause="Anonymous authentication is enabled.",
         remediation="Set --anonymous-auth=false on every control-plane node.",
@@ -322,17 +325,17 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="etcd-member-missing",
-        symptom="All running members are healthy, but the loss of one more than planned ends the quorum.",
+        symptom="All running etcd members are healthy, but the cluster tolerates fewer member failures than expected.",
         observation="The etcd member list contains a member that has never started.",
         cause="A node was replaced, or did not finish joining.",
-        remediation="Start the member. If its node is gone for good, remove it by `etcdctl member remove`.",
+        remediation="Start the member. If its node was permanently removed, run `etcdctl member remove`.",
         finds=lambda evidence: [each.id for each in evidence.facts(Member) if not each.name],
         object="EtcdMember *",
         reproduce="clusterspec lab run --profile conformance --fault etcd_member_missing",
     ),
     KnownIssue(
         slug="etcd-no-space",
-        symptom="The API answers reads, and every write fails with 'database space exceeded'.",
+        symptom="API reads succeed, but every write fails with 'database space exceeded'.",
         cause="The etcd member reports the NOSPACE alarm: the database has reached its quota.",
         remediation=issue_rules.ETCD_NO_SPACE.remediation,
         inspection="Run `etcdctl alarm list` and `etcdctl endpoint status` on a control-plane node.",

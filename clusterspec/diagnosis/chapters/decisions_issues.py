@@ -1,4 +1,4 @@
-"""Known causes that are visible in the owner's repository, some of them also in the cluster."""
+"""Known causes that repository checks detect. Some are also visible in the cluster."""
 
 from __future__ import annotations
 

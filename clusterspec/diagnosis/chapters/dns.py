@@ -1,4 +1,4 @@
-"""The primary's answers and settings, zone transfers to the VPS, and the delegation."""
+"""Snapshot of DNS: the primary name server, zone transfers to the secondary on the VPS, and the delegation."""
 
 from __future__ import annotations
 
@@ -37,9 +37,11 @@ _SILENT = 4.0
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The planned zone. clients: networks that may request a transfer; vip: the DNS VIP.
+    """The zone as the inventory specifies it.
 
-    refresh, expire (at least), minimum (at most): of the SOA, in seconds.
+    clients: the networks that may request a zone transfer.
+    vip: the DNS VIP.
+    refresh, expire, minimum: SOA timers in seconds. `expire` is a lower bound and `minimum` an upper bound.
     """
 
     zone: str
@@ -53,17 +55,20 @@ class Plan:
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The name servers, and PowerDNS.
+    """A snapshot of the name servers and the PowerDNS configuration.
 
-    soas: SOA answers of `PRIMARY` and `VPS`, and over other transports and from other clients.
-    name_servers: NS answers of `PRIMARY`, `VPS` and `PARENT`. addresses: of the planned name servers, at the primary.
-    transfers: from the primary to `VPS` and `WORKSTATION`, and from the VPS to `INTERNET`.
-    settings: PowerDNS', by name. probing: its pod's sysctl tcp_mtu_probing: "0", "1" or "2".
-    kind, kind_at_vps: of the zone. workloads: PowerDNS and external-dns.
-    forwarded: the address to which the cluster DNS forwards the zone; "" without one.
-    chain: the DS records at `PARENT`, and the DNSKEY records at `PRIMARY`.
-    loops: whether the cluster DNS forwards public names to itself.
-    tsig: the digests of the TSIG keys of "PowerDNS" and "cert-manager", by their names.
+    soas: SOA responses from `PRIMARY` and `VPS`, also over TCP and from other clients.
+    name_servers: NS responses from `PRIMARY`, `VPS` and `PARENT`.
+    addresses: the primary's A responses for the name servers in the inventory.
+    transfers: zone transfers from the primary to `VPS` and `WORKSTATION`, and from the VPS to `INTERNET`.
+    settings: the PowerDNS settings by name.
+    probing: the tcp_mtu_probing sysctl in the PowerDNS pod: "0", "1" or "2".
+    kind, kind_at_vps: the PowerDNS zone kind on the primary and on the VPS.
+    workloads: the PowerDNS and external-dns workloads.
+    forwarded: the address to which the cluster DNS forwards the zone, or "".
+    chain: the DS records at `PARENT` and the DNSKEY records at `PRIMARY`.
+    loops: whether the cluster DNS forwards public hostnames to itself.
+    tsig: for "PowerDNS" and "cert-manager", the digests of their TSIG keys by key name.
     """
 
     plan: Plan | Unavailable
@@ -170,7 +175,7 @@ def _addresses(context: Context) -> Mapping[str, Answer | NetworkFailure]:
 def _chain(context: Context) -> Mapping[str, Answer | NetworkFailure]:
     parent, zone = _dns(context).parent_server, _zone(context)
     if parent is None:
-        raise LookupError("the inventory has no server of the parent zone")
+        raise LookupError("the inventory does not set dns.parent_server")
     inside, outside = context.vantages["workstation"], context.vantages["internet"]
     return {
         PARENT: dns.query(outside, str(parent), zone, "DS", recurse=False, timeout=QUICK),

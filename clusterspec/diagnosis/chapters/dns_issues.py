@@ -1,4 +1,4 @@
-"""Known causes of names that do not resolve, do not reach the VPS, or have a wrong address."""
+"""Known causes of DNS records that do not resolve, are not replicated to the VPS, or have a wrong address."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ KNOWN_ISSUES = of(
     "Zone {cluster.domain}",
     KnownIssue(
         slug="axfr-cilium-dns-proxy",
-        symptom="An AXFR ends 10 s after its opening SOA; from a pod it is complete.",
+        symptom="A zone transfer (AXFR) is cut off 10 s after the first SOA record, but completes from a pod.",
         observation=(
             "Zone transfers to the VPS are interrupted, or the PowerDNS pod does not exempt port 53/TCP from "
             "Cilium's proxy."
@@ -58,7 +58,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="axfr-vps-bridge-network",
-        symptom="An AXFR by hand on the VPS works, but its name server serves an old zone.",
+        symptom="A manual zone transfer on the VPS works, but its name server serves an outdated zone.",
         observation="The VPS serves an outdated zone, although the SOA refresh interval matches the inventory.",
         cause="The name server is not on the host network, or the zone is not configured as a secondary.",
         remediation=(
@@ -76,7 +76,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="dns-vip-etp-local",
-        symptom="The DNS VIP answers the workstation, and queries from the VPS time out.",
+        symptom="The DNS VIP responds to the workstation, but queries from the VPS time out.",
         cause="The Service with the DNS VIP has externalTrafficPolicy Local; the platform requires Cluster.",
         remediation="Set externalTrafficPolicy to Cluster.",
         matches=either(contradicted_in("policy"), on(Observations, symptoms.vip_is_local)),
@@ -86,7 +86,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="ds-left-at-parent",
-        symptom="Validating resolvers answer SERVFAIL for every name of the domain; others resolve it.",
+        symptom="DNSSEC-validating resolvers return SERVFAIL for the whole domain, while other resolvers work.",
         cause="The parent zone has a DS record, but the zone has no DNSKEY record.",
         remediation=issue_rules.STALE_DS_RECORD.remediation,
         inspection="Compare `dig DS {cluster.domain}` with `dig DNSKEY {cluster.domain} @{vips.dns}`.",
@@ -96,7 +96,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="forward-missing",
-        symptom="Pods find new names late, and no name of the domain while the internet is unreachable.",
+        symptom="Pods see new DNS records late, and cannot resolve the domain during an internet outage.",
         cause="The Corefile has no block that forwards the cluster's domain.",
         remediation=issue_rules.DNS_FORWARDING_WRONG.remediation,
         inspection="Run `{describe}`.",
@@ -120,9 +120,9 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="glue-missing",
-        symptom="Some resolvers find the names and others do not; DNS-01 challenges fail.",
+        symptom="Only some resolvers can resolve the domain, and DNS-01 challenges fail.",
         cause="A name server of the zone has no A record, or no glue record in the parent zone.",
-        remediation="Create both A records, and the glue at the parent.",
+        remediation="Create an A record for each name server, and add glue records in the parent zone.",
         matches=on(Observations, symptoms.without_addresses),
         object="Delegation {cluster.domain}",
         reproduce="clusterspec lab run --profile conformance --fault glue_missing",
@@ -131,7 +131,7 @@ KNOWN_ISSUES = of(
         slug="notify-source-rejected",
         symptom="The VPS logs a NOTIFY from an unknown primary, and changes do not arrive sooner.",
         cause="The zone kind or a PowerDNS setting enables NOTIFY; the platform requires it to be disabled.",
-        remediation="Set the zone's kind to Native and turn NOTIFY off; the SOA's refresh is enough.",
+        remediation="Set the zone kind to Native and disable NOTIFY; the SOA refresh interval is sufficient.",
         matches=either(contradicted, on(Observations, symptoms.notifies)),
         about=("decision-notify-off",),
         reproduce="clusterspec lab run --profile conformance --fault notify_sent",
@@ -151,9 +151,9 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="pdns-chart-config-ignored",
-        symptom="PowerDNS refuses the VPS' zone transfer at once.",
+        symptom="PowerDNS immediately refuses zone transfers to the VPS.",
         cause="The PowerDNS setting allow-axfr-ips differs from the networks in the inventory.",
-        remediation="Compare `pdns_control current-config` with the values; set allow-axfr-ips.",
+        remediation="Compare `pdns_control current-config` with the Helm values, and correct allow-axfr-ips.",
         inspection="Run `{describe}`.",
         matches=on(Observations, symptoms.transfer_clients_differ),
         object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
@@ -170,12 +170,12 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="secondary-down",
-        symptom="No name of the domain resolves on the public internet.",
+        symptom="The domain does not resolve on the public internet.",
         observation="The VPS does not accept connections on port 53.",
         cause="PowerDNS on the VPS is stopped, or listens on a different address.",
         remediation="Start PowerDNS on the VPS, and read its log.",
         inspection=(
-            "See whether the VPS {vantages.vps.address} is on and can be reached, and what `ss -lnt` lists there."
+            "Check that the VPS {vantages.vps.address} is running and reachable, and run `ss -lnt` on it."
         ),
         matches=symptoms.silent_secondary,
         object="NameServer vps",
@@ -194,10 +194,10 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="soa-refresh-3h",
-        symptom="A new name resolves at the primary, and up to three hours later at the VPS.",
+        symptom="A new DNS record resolves on the primary, but takes up to three hours to reach the VPS.",
         cause="The SOA refresh interval is longer than the inventory specifies.",
         describes=messages.describe_soa_refresh,
-        remediation="Wait, or shorten the refresh interval; replication is broken only beyond refresh and retry.",
+        remediation="Shorten the SOA refresh interval, or wait: a delay of up to refresh plus retry is normal.",
         matches=on(Observations, symptoms.long_refresh),
         about=(
             "ingress-hosts-public",
@@ -235,7 +235,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="zone-open-to-updates",
-        symptom="Records appear or vanish without a change by external-dns, cert-manager or the owner.",
+        symptom="DNS records are added or removed by someone other than external-dns, cert-manager or an operator.",
         cause="PowerDNS accepted a dynamic update without a TSIG key.",
         remediation="Set the zone's TSIG-ALLOW-DNSUPDATE to cert-manager's key.",
         matches=symptoms.open_to_updates,
@@ -243,7 +243,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="soa-expire-short",
-        symptom="After a short outage of the primary, no name of the domain resolves.",
+        symptom="The domain stops resolving after a short outage of the primary name server.",
         cause="The SOA expire value is shorter, or its minimum value is longer, than the inventory specifies.",
         describes=messages.describe_soa_expiry,
         remediation="Set expire to at least a week and minimum to at most an hour.",
@@ -271,7 +271,7 @@ KNOWN_ISSUES = of(
         object="ClusterIssuer {acme.issuer}",
         reproduce="clusterspec lab run --profile conformance --fault tsig_key_renamed",
     ),
-    inspection="Compare the answers to `dig SOA {cluster.domain}` of {vips.dns} and of {vantages.vps.address}.",
+    inspection="Compare `dig SOA {cluster.domain}` against {vips.dns} and against {vantages.vps.address}.",
 )
 
 

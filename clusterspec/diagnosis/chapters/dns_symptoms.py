@@ -1,4 +1,4 @@
-"""The observations by which the known issues of `dns_issues` are recognised."""
+"""Predicates that detect the known issues in `dns_issues`."""
 
 from __future__ import annotations
 
@@ -24,17 +24,20 @@ from clusterspec.probes.network.routes import NetworkPath
 TAILNET = 1280
 """The MTU of the tailnet."""
 _ACCEPTED = {"NOERROR", "NXDOMAIN"}
-"""The answers of a server that accepts unsigned updates."""
+"""Response codes that show that a server accepts unsigned updates."""
 
 
 def frozen_with_planned_refresh(snapshot: Observations) -> bool:
-    """The VPS serves an old zone, although the refresh interval is as planned."""
+    """Return whether the VPS serves an outdated zone although the refresh interval matches the inventory."""
     soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return snapshot.frozen and soa is not None and plan is not None and soa.refresh == plan.refresh
 
 
 def intercepted(snapshot: Observations) -> bool:
-    """Transfers are cut on the way to the VPS only, with MTU probing on; or the pod does not exclude Cilium's proxy."""
+    """Return whether Cilium's DNS proxy may be intercepting zone transfers.
+
+    Either the pod is not exempt from the proxy, or only transfers to the VPS are interrupted despite MTU probing.
+    """
     pod, transfers = value_or(snapshot.pod, None), value_or(snapshot.transfers, {})
     open_to_proxies = pod is not None and "53/TCP" not in pod.kept_from_proxies
     to_workstation = isinstance(transfers.get(WORKSTATION), Transferred)
@@ -43,7 +46,7 @@ def intercepted(snapshot: Observations) -> bool:
 
 
 def packets_too_large(evidence: Evidence) -> bool:
-    """The VPS' tailnet has an MTU above 1280, or PowerDNS' pod has MTU probing off."""
+    """Return whether the tailnet MTU on the VPS exceeds 1280 bytes, or the PowerDNS pod has MTU probing disabled."""
     snapshot, path = evidence.snapshot(Observations), evidence.snapshot(public_path.Observations)
     way = value_or(path.route, None) if path else None
     in_tailnet = (
@@ -61,7 +64,7 @@ def vip_is_local(snapshot: Observations) -> bool:
 
 
 def forwards_elsewhere(snapshot: Observations) -> bool:
-    """The cluster DNS forwards the domain to another address than the DNS VIP."""
+    """Return whether the cluster DNS forwards the domain to an address other than the DNS VIP."""
     to, plan = value_or(snapshot.forwarded, ""), value_or(snapshot.plan, None)
     return bool(to) and plan is not None and to != plan.vip
 
@@ -71,12 +74,12 @@ def signed_at_parent(snapshot: Observations) -> bool:
     parent, primary = (value_or(snapshot.chain, {}).get(each) for each in (PARENT, PRIMARY))
     if not isinstance(parent, Answer) or not isinstance(primary, Answer):
         return False
-    # A primary that answers SERVFAIL or REFUSED has not said that the zone is unsigned.
+    # SERVFAIL or REFUSED from the primary does not show that the zone is unsigned.
     return bool(parent.data("DS")) and primary.rcode == "NOERROR" and not primary.data("DNSKEY")
 
 
 def without_addresses(snapshot: Observations) -> bool:
-    """The parent or the zone has no address for one of its name servers."""
+    """Return whether a name server lacks an A record in the zone or a glue record in the parent zone."""
     plan, referral = value_or(snapshot.plan, None), value_or(snapshot.name_servers, {}).get(PARENT)
     names = plan.nameservers if plan else ()
     without_glue = isinstance(referral, Answer) and not all(map(referral.glue, names))
@@ -103,13 +106,13 @@ def name_servers_differ(snapshot: Observations) -> bool:
 
 
 def transfer_clients_differ(snapshot: Observations) -> bool:
-    """allow-axfr-ips differs from the planned networks."""
+    """Return whether allow-axfr-ips differs from the networks in the inventory."""
     plan, allowed = value_or(snapshot.plan, None), value_or(snapshot.settings, {}).get("allow-axfr-ips")
     return plan is not None and allowed is not None and powerdns.networks(allowed) != plan.clients
 
 
 def api_exposed(snapshot: Observations) -> list[str]:
-    """A Service with the API's port has an external address."""
+    """Return the Services that expose the PowerDNS API port at an external address."""
     api, services = f"{powerdns.API_PORT}/TCP", value_or(snapshot.services, ())
     return [each.name for each in services if each.external_addresses and api in each.ports]
 
@@ -121,19 +124,19 @@ def silent_secondary(evidence: Evidence) -> bool:
 
 
 def wrong_mname(snapshot: Observations) -> bool:
-    """The SOA names none of the planned name servers."""
+    """Return whether the SOA MNAME is not one of the name servers in the inventory."""
     soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return soa is not None and plan is not None and soa.mname.rstrip(".") not in plan.nameservers
 
 
 def long_refresh(snapshot: Observations) -> bool:
-    """The primary's refresh interval is longer than planned."""
+    """Return whether the SOA refresh interval is longer than the inventory specifies."""
     soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return soa is not None and plan is not None and soa.refresh > plan.refresh
 
 
 def unannounced(snapshot: Observations) -> bool:
-    """PowerDNS is Ready, its Service works through every node, and the DNS VIP does not answer the workstation."""
+    """Return whether the DNS VIP is unreachable although PowerDNS is Ready and every node can route to it."""
     runs = any(each.name == "powerdns" and each.ready > 0 for each in value_or(snapshot.workloads, ()))
     silent = (
         bool(value_or(snapshot.soas, {})) and snapshot.soa(PRIMARY) is None and snapshot.soa(VPS) is not None
@@ -153,13 +156,13 @@ def open_to_updates(evidence: Evidence) -> bool:
 
 
 def short_expire(snapshot: Observations) -> bool:
-    """The SOA's expire is shorter than planned, or its minimum longer."""
+    """Return whether the SOA expire value is shorter, or its minimum value longer, than the inventory specifies."""
     soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return soa is not None and plan is not None and (soa.expire < plan.expire or soa.minimum > plan.minimum)
 
 
 def serial_went_backwards(snapshot: Observations) -> bool:
-    """The serial of the VPS is after that of the primary."""
+    """Return whether the zone serial on the VPS is newer than on the primary."""
     primary, vps = snapshot.soa(PRIMARY), snapshot.soa(VPS)
     return primary is not None and vps is not None and serials.newer(vps.serial, primary.serial)
 

@@ -16,7 +16,7 @@ from clusterspec.probes.nameservers.zone import private
 
 
 def _private_targets(evidence: Evidence) -> frozenset[str]:
-    """Return the names of the zone with a private address."""
+    """Return the hostnames in the zone that point to a private address."""
     snapshot = evidence.snapshot(Observations)
     transfers = value_or(snapshot.transfers, {}).values() if snapshot else ()
     records = (record for each in transfers if isinstance(each, Transferred) for record in each.records)
@@ -24,7 +24,7 @@ def _private_targets(evidence: Evidence) -> frozenset[str]:
 
 
 def _earlier_owner(snapshot: Observations) -> bool:
-    """The zone has ownership TXT records of several owner ids."""
+    """Return whether the zone has ownership TXT records with more than one owner ID."""
     transfers = (each for each in value_or(snapshot.transfers, {}).values() if isinstance(each, Transferred))
     return any(len({one.owner for one in ownership_records(each.records)}) > 1 for each in transfers)
 
@@ -37,8 +37,8 @@ KNOWN_ISSUES = of(
         observation="The zone contains ownership TXT records with more than one owner ID.",
         cause="The --txt-owner-id of external-dns was changed.",
         remediation=(
-            "Find out who uses the other owner id: it may be a second cluster. If nobody does, give external-dns "
-            "its earlier id back."
+            "Find out whether a second cluster uses the other owner ID. If it is unused, set external-dns back to "
+            "its previous owner ID."
         ),
         matches=on(Observations, _earlier_owner),
         about=("ingress-hosts-have-records",),

@@ -17,7 +17,7 @@ from clusterspec.probes.workloads.dependencies import Needs
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The state of Flux. planned: the inventory's table [gitops]. workloads: of the whole cluster."""
+    """A snapshot of Flux. `planned` is the inventory's [gitops] table; `workloads` covers all namespaces."""
 
     planned: Gitops | Unavailable
     sources: tuple[Source, ...] | Unavailable
@@ -44,7 +44,7 @@ COLLECTORS: Mapping[str, Collector] = {
 
 
 def troubled(*kinds: str) -> Callable[[Observations], bool]:
-    """Return a match: a source or Kustomization is not Ready for one of these reasons (`flux_troubles`)."""
+    """Return a predicate: a source or Kustomization is not Ready for one of these reasons (`flux_troubles`)."""
     return lambda snapshot: any(
         each.trouble in kinds
         for each in (*value_or(snapshot.sources, ()), *value_or(snapshot.kustomizations, ()))
@@ -52,12 +52,12 @@ def troubled(*kinds: str) -> Callable[[Observations], bool]:
 
 
 def cycle(snapshot: Observations) -> tuple[str, ...]:
-    """Return the Kustomizations of a cycle of dependencies."""
+    """Return the Kustomizations that form a dependency cycle."""
     return Needs({each.key: frozenset(each.needs) for each in value_or(snapshot.kustomizations, ())}).cycle
 
 
 def hasty(snapshot: Observations) -> list[Kustomization]:
-    """Return the Kustomizations whose health check failed in time, although all their workloads are ready now."""
+    """Return the Kustomizations whose health check timed out, although all their workloads are ready now."""
     ready = {
         flux.object_key(each.kind, "apps", each.namespace, each.name): each.complete
         for each in value_or(snapshot.workloads, ())
@@ -68,10 +68,10 @@ def hasty(snapshot: Observations) -> list[Kustomization]:
 
 # Former names.
 def has_cycle(snapshot: Observations) -> bool:
-    """Tell whether there is a `cycle`."""
+    """Return whether the Kustomizations have a dependency cycle."""
     return bool(cycle(snapshot))
 
 
 def was_hasty(snapshot: Observations) -> bool:
-    """Tell whether a Kustomization is `hasty`."""
+    """Return whether a Kustomization timed out before its workloads became ready."""
     return bool(hasty(snapshot))

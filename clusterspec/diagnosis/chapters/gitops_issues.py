@@ -42,7 +42,7 @@ def _issued_secrets(evidence: Evidence) -> list[_IssuedSecret]:
 
 
 def _wrong_branch(snapshot: Observations) -> list[Source]:
-    """A branch does not exist, or the platform's source has another one than planned."""
+    """Return the sources whose branch is missing, and the platform's source if it follows an unexpected branch."""
     planned = value_or(snapshot.planned, None)
     own = planned and planned.branch and ("GitRepository", planned.namespace, planned.source)
     return [
@@ -63,7 +63,7 @@ def _suspended(snapshot: Observations) -> list[object]:
 
 
 def _down(snapshot: Observations) -> bool:
-    """A Deployment of Flux has no ready pod; its namespace may have others, such as a dashboard."""
+    """Return whether a Flux controller has no ready pod. Other Deployments, such as a dashboard, are ignored."""
     planned = value_or(snapshot.planned, None)
     return planned is not None and any(
         each.namespace == planned.namespace and each.name in _OF_FLUX and each.ready == 0
@@ -72,7 +72,7 @@ def _down(snapshot: Observations) -> bool:
 
 
 def _unavailable(evidence: Evidence) -> bool:
-    """A download fails, although every Deployment of Flux has a ready pod."""
+    """Return whether an artifact download fails although all Flux controllers are ready."""
     snapshot = evidence.snapshot(Observations)
     running = snapshot is not None and bool(value_or(snapshot.workloads, ())) and not _down(snapshot)
     return running and any(each.failure for each in evidence.facts(Download))
@@ -111,7 +111,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="pruned-in-use",
-        symptom="A component works, and loses a volume or its namespace at its next restart.",
+        symptom="A component works now, but loses a volume or its namespace at the next restart.",
         observation="The object is being deleted and no longer belongs to a Kustomization; only a finalizer keeps it.",
         cause="A commit removed or moved its manifest, and Flux pruned it.",
         remediation=issue_rules.DELETED_WHILE_IN_USE.remediation,
@@ -130,7 +130,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="artifact-gone-still-ready",
-        symptom="All sources are Ready, and Kustomizations fail to download them.",
+        symptom="All sources are Ready, but Kustomizations fail to download them.",
         observation="A source artifact cannot be downloaded, although the Flux controllers are ready.",
         cause=(
             "source-controller lost its files in a restart, or its Service or a NetworkPolicy is "
@@ -143,7 +143,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="alert-undelivered",
-        symptom="Flux fails for days, and no message arrives.",
+        symptom="Flux fails for days without sending a notification.",
         observation="Flux failed to send a notification for this Alert.",
         cause="The provider rejects the messages, or its address is wrong.",
         remediation="Correct the address or the token in the Provider.",
@@ -159,7 +159,7 @@ KNOWN_ISSUES = of(
         symptom="A component is missing after a rebuild.",
         observation="The object does not belong to any Kustomization.",
         cause="The object was created manually, or was not deleted after its removal from Git.",
-        remediation="Declare it in Git, a Secret only by a SealedSecret or an ExternalSecret; or list it in "
+        remediation="Declare the object in Git (for a Secret, use a SealedSecret or an ExternalSecret), or list it in "
         "gitops.unowned. Delete it only if nothing uses it.",
         finds=lambda evidence: [
             one.key for each in evidence.facts(Holdings) for one in each.unowned if not one.pruned
@@ -168,9 +168,9 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="object-edited",
-        symptom="A component works, and breaks after a rebuild.",
+        symptom="A component works now, but breaks after a rebuild.",
         cause="Fields of this object were edited directly in the cluster.",
-        remediation="Make the change in Git, but commit no plain value of a Secret; or remove it from the object.",
+        remediation="Make the change in Git, or revert it in the cluster. Do not commit Secret values in plain text.",
         finds=lambda evidence: [held.key for held in _edited(evidence) if not held.certificate],
         reproduce="clusterspec lab run --profile conformance --fault object_edited",
     ),
@@ -178,11 +178,11 @@ KNOWN_ISSUES = of(
         slug="issued-secret-edited",
         symptom="Clients reject the certificate of a website, although its Certificate is ready.",
         cause="The Secret of a Certificate was edited by hand.",
-        remediation="Let cert-manager write it again: renew its Certificate with `cmctl renew`.",
+        remediation="Run `cmctl renew` for the Certificate so that cert-manager rewrites the Secret.",
         finds=_issued_secrets,
         breaks_tls=True,
         about=("no-edit-beside-git",),
-        unproven="No fault of the lab edits such a Secret with a person's tool.",
+        unproven="No lab fault edits such a Secret with an interactive tool like kubectl.",
     ),
     KnownIssue(
         slug="helm-release-pending",

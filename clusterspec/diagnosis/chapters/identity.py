@@ -1,4 +1,4 @@
-"""The snapshot at identity: the provider's answers and settings, the start of each login, waiting pods."""
+"""Snapshot of SSO: the identity provider's responses and settings, each login redirect, and waiting pods."""
 
 from __future__ import annotations
 
@@ -32,22 +32,24 @@ from clusterspec.probes.workloads.restarts import Waiting
 
 T = TypeVar("T")
 DISABLED = "DISABLED"
-"""The requirement of a step that is skipped."""
+"""Keycloak's requirement value for an authentication step that is skipped."""
 ID_TOKEN, USERINFO = "id.token.claim", "userinfo.token.claim"
-"""Where Keycloak adds a claim."""
+"""Keycloak mapper settings that add a claim to the ID token and to the userinfo response."""
 _SLOW = 8.0
-"""Seconds that a page may take: an application that has just started is slow."""
+"""Page timeout in seconds. An application that has just started responds slowly."""
 _HTTPS, _OK = 443, 200
 _TIME = "%a %b %d %H:%M:%S %Z %Y"
 _SCRATCH = "clusterspec-"
-"""The prefix of the namespaces of scenarios, whose faults are not the platform's."""
+"""Prefix of the scenarios' temporary namespaces. Failures there are not platform failures."""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The inventory's values. host: the provider's; code_lifetime: in seconds.
+    """The SSO settings from the inventory.
 
-    administrators: the admin group by relying party; "" where it has none.
+    host: the identity provider's hostname.
+    code_lifetime: the authorization code lifetime in seconds.
+    administrators: the admin group of each relying party, or "" if it has none.
     """
 
     host: str
@@ -57,7 +59,11 @@ class Plan:
 
 @dataclass(frozen=True, slots=True)
 class Described:
-    """A discovery document. asked: the issuer whose document was requested; hosts: of its URLs, with ports."""
+    """A summary of an OIDC discovery document.
+
+    asked: the issuer whose document was requested.
+    hosts: the hosts and ports of the document's endpoints.
+    """
 
     asked: str
     issuer: str
@@ -65,13 +71,13 @@ class Described:
 
     @property
     def own(self) -> bool:
-        """Whether it names this issuer and only URLs of its host."""
+        """Whether the document names the requested issuer, and all its endpoints are on the issuer's host."""
         return self.issuer == self.asked and self.hosts == frozenset({urlsplit(self.asked).netloc})
 
 
 @dataclass(frozen=True, slots=True)
 class Login:
-    """The start of a login at a relying party. arrived: the provider's answer, if it redirects to one."""
+    """The start of a login at a relying party. `arrived` is the identity provider's response to the redirect."""
 
     start: Start | Page | NetworkFailure | Unavailable
     arrived: LoginPage | Callback | Denied | NetworkFailure | Unavailable | None = None
@@ -79,7 +85,7 @@ class Login:
 
 @dataclass(frozen=True, slots=True)
 class Registered:
-    """A client at the provider. signature: the algorithm of its ID tokens; "" for the realm's."""
+    """A registered OIDC client. `signature` is its ID token algorithm, or "" for the realm's default."""
 
     redirect_uris: tuple[str, ...]
     public: bool
@@ -130,11 +136,15 @@ def _taken(flow: Iterable[Step]) -> Iterator[str]:
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """Identity at one moment, from the public internet.
+    """A snapshot of SSO as seen from the public internet.
 
-    shown: the certificate at the provider's public name. described: by issuer. logins, exchanges: by relying party.
-    exchanges: of an invalid code, with the application's client secret. ahead: seconds that the provider's clock is
-    ahead. gitea_groups: Gitea's admin groups. waiting: waiting pods, without those of scenarios.
+    shown: the TLS handshake at the identity provider's public hostname.
+    described: the discovery document of each issuer.
+    logins: the start of a login at each relying party.
+    exchanges: for each relying party, the result of exchanging an invalid code with its client secret.
+    ahead: how far the identity provider's clock is ahead, in seconds.
+    gitea_groups: Gitea's admin groups.
+    waiting: the waiting pods, excluding pods that scenarios created.
     """
 
     plan: Plan | Unavailable
@@ -205,7 +215,7 @@ def _logins(context: Context) -> Mapping[str, Login]:
 
 
 @dataclass(frozen=True, slots=True)
-class _Kept:
+class _ClientSecret:
     """A client secret."""
 
     value: str = field(repr=False)
@@ -225,27 +235,27 @@ def _exchanges(context: Context) -> Mapping[str, Tokens | RefusedExchange | Netw
         endpoint = found.url("token_endpoint") if isinstance(found, Discovery) else ""
         place = urlsplit(identity.issuer)
         if urlsplit(endpoint)[:2] != place[:2]:
-            raise LookupError(f"its token endpoint is not at {place.netloc}: {found}")
+            raise LookupError(f"the token endpoint is not at {place.netloc}: {found}")
         client = Client(party.client_id, _kept(context, name), party.redirect_uri)
         return tokens.exchange(outside, endpoint, client, "no-code", roots, timeout=_SLOW)
 
     return _each(ask, planned)
 
 
-def _kept(context: Context, name: str) -> _Kept:
+def _kept(context: Context, name: str) -> _ClientSecret:
     credential = context.inventory.credentials.get(f"{name}-client")
     kept = credential.kubernetes_secret if credential else None
     if kept is None:
-        raise LookupError(f"the inventory has no [credentials.{name}-client] in the cluster")
+        raise LookupError(f"the inventory has no [credentials.{name}-client] that refers to a Kubernetes Secret")
     where = f"/api/v1/namespaces/{kept.namespace}/secrets/{kept.name}"
     value = part(context.api().get(where, where, optional=True) or {}, "data").get(kept.key)
     if not value:
         raise LookupError(f"there is no {kept.key} in the Secret {kept.namespace}/{kept.name}")
-    return _Kept(b64decode(value).decode())
+    return _ClientSecret(b64decode(value).decode())
 
 
 def _realm(context: Context) -> Realm:
-    """Read the realm by Keycloak's admin API; another product is an error."""
+    """Read the realm through Keycloak's admin API. This fails for other identity providers."""
     settings = _administration(context, "")
     planned = context.inventory.relying_parties
     asked = {scope for party in planned.values() for scope in party.scopes}
@@ -306,7 +316,7 @@ def waiting(context: Context) -> tuple[Waiting, ...]:
 
 
 def _each(ask: Callable[[str], T], names: Iterable[str]) -> dict[str, T | Unavailable]:
-    """Ask all at the same time; the failure of one does not hide the others."""
+    """Call a probe concurrently for each name. One failure does not hide the other results."""
     return at_once(lambda name: tried(lambda: ask(name)), names)
 
 

@@ -1,4 +1,4 @@
-"""Known causes of failed logins, of wrong rights, and of applications without their secret."""
+"""Known causes of failed SSO logins, wrong permissions and rejected client secrets."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.secret_stores.vault import Logins
 
 _UNKNOWN_CLIENT = frozenset({"invalid_client", "unauthorized_client"})
-"""RFC 6749, section 5.2, has the first for a client that cannot prove itself; Keycloak says the second."""
+"""Errors for failed client authentication: the first is from RFC 6749, section 5.2; Keycloak uses the second."""
 _HMAC = frozenset({"HS256", "HS384", "HS512"})
 _DENIES = "deny-access-authenticator"
-"""The step by which a flow of Keycloak refuses a login."""
+"""The Keycloak authenticator that denies a login."""
 _BY_A_PROVIDER = frozenset({"oidc", "jwt"})
 _MINUTE = 60
 _ALTERED = "redirect-uri-exact"
@@ -54,7 +54,7 @@ def _clients(wrong: Callable[[Registered], bool]) -> Finds:
 
 
 def _another_group(snapshot: Observations) -> bool:
-    """Gitea has another admin group than the inventory."""
+    """Return whether Gitea's admin group differs from the inventory."""
     plan = value_or(snapshot.plan, None)
     wanted = plan.administrators.get("gitea") if plan else None
     return bool(wanted) and bool(set(value_or(snapshot.gitea_groups, ())) - {wanted})
@@ -78,14 +78,14 @@ def _allows_everyone(snapshot: Observations) -> bool:
 
 
 def _named_otherwise(snapshot: Observations) -> bool:
-    """A discovery document at the public name has another issuer or host."""
+    """Return whether a discovery document at the public hostname names a different issuer or host."""
     return any(
         isinstance(each, Described) and not each.own for each in value_or(snapshot.described, {}).values()
     )
 
 
 def _sent_elsewhere(snapshot: Observations) -> bool:
-    """An application redirects to another host, while the discovery documents are right."""
+    """Return whether an application redirects to the wrong host although the discovery documents are correct."""
     plan = value_or(snapshot.plan, None)
     starts = [each.start for each in _logins(snapshot)]
     elsewhere = [each for each in starts if isinstance(each, Start) and plan and each.host != plan.host]
@@ -97,7 +97,7 @@ def _untrusted(snapshot: Observations) -> bool:
 
 
 def _refused_for_its_redirect_uri(evidence: Evidence) -> list[str]:
-    """The provider refuses an application's own request because of the redirect URI."""
+    """Return the applications whose redirect URI the identity provider rejects."""
     snapshot = evidence.snapshot(Observations)
     logins = value_or(snapshot.logins, {}).items() if snapshot else ()
     arrived = [
@@ -110,7 +110,7 @@ def _refused_for_its_redirect_uri(evidence: Evidence) -> list[str]:
 
 
 def _unknown_client(snapshot: Observations) -> list[str]:
-    """The provider rejects an application's client secret."""
+    """Return the applications whose client secret the identity provider rejects."""
     answers = value_or(snapshot.exchanges, {}).items()
     return [
         name for name, each in answers if isinstance(each, RefusedExchange) and each.error in _UNKNOWN_CLIENT
@@ -118,12 +118,12 @@ def _unknown_client(snapshot: Observations) -> list[str]:
 
 
 def _no_oidc_mount(evidence: Evidence) -> bool:
-    """Vault has no auth method of an identity provider."""
+    """Return whether Vault has no OIDC or JWT auth method."""
     return any(set(each.kinds.values()).isdisjoint(_BY_A_PROVIDER) for each in evidence.facts(Logins))
 
 
 def _no_homeserver(snapshot: Observations) -> bool:
-    """The start of a login to Matrix is answered with 404."""
+    """Return whether the Matrix login endpoint returns HTTP 404."""
     matrix = value_or(snapshot.logins, {}).get("matrix")
     return matrix is not None and isinstance(matrix.start, Page) and matrix.start.status == NOT_FOUND
 
@@ -142,7 +142,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="client-public",
-        symptom="No visible symptom; a leaked code can be exchanged for tokens.",
+        symptom="No visible symptom; a leaked authorization code can be exchanged for tokens.",
         cause="The OIDC client is registered as public; the platform requires a confidential client.",
         remediation=issue_rules.OIDC_CLIENT_PUBLIC.remediation,
         finds=_clients(lambda each: each.public),
@@ -151,7 +151,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="code-lifetime-long",
-        symptom="No visible symptom; a code from a log or a history opens an account.",
+        symptom="No visible symptom; an authorization code from a log or browser history can be used to sign in.",
         cause="Authorization codes are valid for longer than the inventory allows.",
         describes=messages.describe_code_lifetime,
         remediation="Set the authorization code lifetime to one minute (ten at most), and synchronize the clocks.",
@@ -191,7 +191,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="oidc-internal-authorize-url",
-        symptom="Browsers are redirected to a name of the cluster, or applications reject the issuer.",
+        symptom="Browsers are redirected to a cluster-internal hostname, or applications reject the issuer.",
         observation="The OIDC discovery document at the public hostname names a different issuer or host.",
         cause="The provider is configured with its internal address.",
         remediation=(
@@ -204,17 +204,17 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="one-variable-two-meanings",
-        symptom="The login of one application redirects to an internal name; the others work.",
+        symptom="The login of one application redirects to an internal hostname; the others work.",
         observation="An application redirects its login to a host other than the identity provider.",
         cause="One variable is used for both the API address and the browser URL.",
         remediation="Use two variables: the public name for browsers, the internal one for the API.",
         matches=on(Observations, _sent_elsewhere),
         about=("identity/*", "login-leads-to-provider"),
-        unproven="The lab's applications have one address of the provider, and no variable with two meanings.",
+        unproven="The lab's applications use a single identity provider address, so no variable has two meanings.",
     ),
     KnownIssue(
         slug="provider-certificate-untrusted",
-        symptom="Browsers warn, and applications fail with an x509 error at the first login; all at once.",
+        symptom="Browsers show a certificate warning, and logins fail with an x509 error in all applications.",
         observation="The identity provider presents a certificate that fails verification.",
         cause="The certificate is from a different CA, such as staging, or is the ingress controller's default.",
         remediation=(
@@ -248,7 +248,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="redirect-uri-open",
-        symptom="No visible symptom; an attacker can collect codes.",
+        symptom="No visible symptom; an attacker can steal authorization codes.",
         cause="A redirect URI of the client contains a wildcard.",
         remediation="Register exactly the URI that the application sends.",
         finds=_clients(lambda each: each.open),
@@ -257,7 +257,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="sso-two-sources",
-        symptom="Every single sign-on ends with invalid_client.",
+        symptom="Every SSO login fails with invalid_client.",
         observation="The identity provider rejects the application's client credentials.",
         cause="The provider and the application read the client secret from different sources.",
         remediation=issue_rules.CLIENT_SECRET_REJECTED.remediation,
@@ -269,7 +269,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="synapse-route-404",
-        symptom="Clients find no homeserver, although its page may work.",
+        symptom="Matrix clients cannot find the homeserver, although its web page may load.",
         observation="The Matrix login endpoint returns HTTP 404.",
         cause=(
             "The Ingress lacks the paths /_matrix and /_synapse, or the well-known file names a different "
@@ -291,7 +291,7 @@ KNOWN_ISSUES = of(
         matches=_no_oidc_mount,
         object="Application vault",
         about=("secrets/vault", "identity/*", "vault-auth-method"),
-        unproven="The lab's bootstrap fails where the mount cannot be made, and no fault takes it away.",
+        unproven="The lab bootstrap fails if it cannot enable the auth method, and no fault disables it.",
     ),
     inspection="Sign in by hand, and read the log of the identity provider at {services.identity.host}.",
 )

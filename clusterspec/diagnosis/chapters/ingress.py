@@ -30,7 +30,7 @@ COLLECTORS: Mapping[str, Collector] = {
     "classes": lambda context: context.ask(ingresses.classes),
     "ingresses": lambda context: context.ask(ingresses.ingresses),
     "controllers": lambda context: context.workloads("ingress"),
-    # The new website of a scenario has no certificate yet.
+    # Skip the Ingresses that scenarios create, because their certificates may not be issued yet.
     "without_secret": lambda context: ingresses.without_secret(
         context.api(), ingresses.ingresses(context.api(), selector=NOT_OURS)
     ),

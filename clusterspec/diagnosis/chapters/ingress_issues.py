@@ -25,10 +25,11 @@ def _no_default(evidence: Evidence) -> bool:
 
 
 def _without_secret(evidence: Evidence) -> dict[str, str]:
-    """Return the TLS Secrets that do not exist, and are of no Certificate, by host."""
+    """Return, for each host, the TLS Secret that is missing and that no Certificate will create."""
     snapshot, issued = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
     every = value_or(issued.certificates, ()) if issued else ()
-    # The evidence redacts a field that is named "secret". A Certificate without its Secret is not Ready.
+    # Also match by host, because fields named "secret" are redacted in the evidence. A Certificate whose Secret is
+    # missing is not Ready.
     awaited = {host for each in every if not each.ready for host in each.names}
     made = {f"{each.namespace}/{each.secret}" for each in every}
     missing = value_or(snapshot.without_secret, dict[str, str]()) if snapshot else dict[str, str]()
@@ -36,7 +37,7 @@ def _without_secret(evidence: Evidence) -> dict[str, str]:
 
 
 def _without_tls(evidence: Evidence) -> list[Ingress]:
-    """The scenario observed an Ingress with a host, but without TLS for it."""
+    """Return the observed Ingresses that have a host without TLS."""
     return [each for each in evidence.facts(Ingress) if not all(map(each.covers, each.hosts))]
 
 
@@ -45,21 +46,21 @@ def _is_of_matrix(ingress: Ingress) -> bool:
 
 
 def _without_root(evidence: Evidence) -> list[Ingress]:
-    """The scenario observed a host for which no Ingress has the path "/". A server of Matrix needs none."""
+    """Return the observed Ingresses with a host for which nothing routes "/". Matrix servers do not need that path."""
     found = [each for each in evidence.facts(Ingress) if not _is_of_matrix(each)]
     rooted = {host for each in found for host in each.hosts if host not in each.rootless}
     return [each for each in found if {*each.rootless} - rooted]
 
 
 def _twice(evidence: Evidence) -> list[Ingress]:
-    """Two Ingresses have the same host and path."""
+    """Return the Ingresses that share a host and path with another rule."""
     found = {(each.namespace, each.name): each for each in evidence.facts(Ingress)}.values()
     paths = [path for each in found for path in each.paths]
     return [each for each in found if any(paths.count(path) > 1 for path in each.paths)]
 
 
 def _limited(evidence: Evidence) -> list[Ingress]:
-    """Return the Ingresses of the hosts that have refused a request for its size."""
+    """Return the Ingresses of the hosts that rejected a request as too large."""
     hosts = {host for host, answer in evidence.named(Announced).items() if answer.too_large}
     snapshot = evidence.snapshot(Observations)
     return [each for each in (value_or(snapshot.ingresses, ()) if snapshot else ()) if hosts & {*each.hosts}]
@@ -90,14 +91,14 @@ KNOWN_ISSUES = of(
         slug="ingress-without-tls",
         symptom="A website presents the ingress controller's default certificate.",
         cause="A host of the Ingress is not listed in spec.tls.",
-        remediation="Name the host and the Secret of its certificate in spec.tls.",
+        remediation="Add the host and its certificate Secret to spec.tls.",
         finds=_without_tls,
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault website_without_tls",
     ),
     KnownIssue(
         slug="ingress-without-root",
-        symptom="A website presents its certificate, but answers 404 as an unknown host does.",
+        symptom="A website presents the correct certificate, but returns HTTP 404 like an unknown host.",
         cause='No Ingress for this host has the path "/".',
         remediation=issue_rules.INGRESS_WITHOUT_ROOT_PATH.remediation,
         finds=_without_root,
@@ -106,7 +107,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="ingress-path-twice",
-        symptom="A website sometimes answers as another application, or ignores changes of its Ingress.",
+        symptom="A website sometimes serves a different application, or ignores changes to its Ingress.",
         cause="More than one Ingress rule has the same host and path.",
         remediation="Take the path out of the Ingress that is not meant to serve it.",
         finds=_twice,
@@ -115,12 +116,12 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="client-addresses-hidden",
-        symptom="A list of allowed clients admits every visitor, or none.",
+        symptom="A source IP allowlist admits either every client or none.",
         cause=(
             "The Ingress filters clients by source address, which is not preserved for connections through "
             "the VPS."
         ),
-        remediation="Protect the website by a login, and only then remove the list.",
+        remediation="Require a login for the website first, then remove the IP allowlist.",
         finds=among(Ingress, lambda each: each.filtered),
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault clients_filtered",

@@ -17,12 +17,12 @@ from clusterspec.probes.network.routes import Hop, NoRoute
 SPEAKERS = ("speaker", "metallb-speaker")
 DNS = frozenset({"coredns", "kube-dns"})
 CNI = frozenset({"calico", "calico-node", "cilium", "flannel", "kube-flannel", "kube-flannel-ds"})
-"""The names of the agents of CNIs, as workloads or as services of a node."""
+"""Names of CNI agents, which run as workloads or as node services."""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The planned networks. route: the one advertised on the tailnet; interface: of the nodes."""
+    """The networks in the inventory. `route` is advertised on the tailnet; `interface` is the nodes' interface."""
 
     pools: tuple[AddressPool, ...]
     route: IPv4Network
@@ -33,10 +33,11 @@ class Plan:
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The networks at one moment.
+    """A snapshot of the cluster networks.
 
-    hops: the first hop from each node to the pods of each other node, by both names, without the nodes that did not
-    answer. workloads: the CNI's agents, MetalLB's speakers and cluster DNS.
+    hops: the first hop from each node to the pods of every other node, keyed by source and then destination node.
+    Nodes that did not respond are omitted.
+    workloads: the CNI agents, the MetalLB speakers and the cluster DNS.
     """
 
     plan: Plan | Unavailable

@@ -30,7 +30,7 @@ def _hops(snapshot: Observations) -> list[Hop | NoRoute]:
 
 
 def _no_hop(snapshot: Observations) -> list[str]:
-    """A node has no route to the pods of another one."""
+    """Return the nodes that have no route to the pods of another node."""
     hops = value_or(snapshot.hops, {}).items()
     return [name for name, found in hops if any(isinstance(each, NoRoute) for each in found.values())]
 
@@ -47,7 +47,7 @@ def _unreachable_for_apiserver(snapshot: Observations) -> bool:
 
 
 def _programs(evidence: Evidence) -> list[NodeService]:
-    """The services of the nodes that are on, from the snapshot and from the scenario's observations."""
+    """Return the services of the powered-on nodes, from the snapshot and from the scenario's observations."""
     machines = evidence.snapshot(nodes.Observations)
     if machines is None:
         return [*evidence.facts(NodeService)]
@@ -72,13 +72,13 @@ def _no_speaker(snapshot: Observations) -> bool:
 
 
 def _wrong_interface(snapshot: Observations) -> list[str]:
-    """An L2Advertisement names interfaces, but not that of the nodes."""
+    """Return the L2Advertisements whose interface list omits the nodes' interface."""
     plan, found = value_or(snapshot.plan, None), value_or(snapshot.advertisements, ())
     return [each.name for each in found if plan and each.interfaces and plan.interface not in each.interfaces]
 
 
 def _filtered(evidence: Evidence) -> bool:
-    """A request timed out although all pod routes exist, and all that Services need is running."""
+    """Return whether a request timed out although pod routes, kube-proxy, DNS and MetalLB are all healthy."""
     snapshot = evidence.snapshot(Observations)
     if snapshot is None or not evidence.facts(TimedOut):
         return False
@@ -91,7 +91,7 @@ def _filtered(evidence: Evidence) -> bool:
 
 
 def _outside_route(snapshot: Observations) -> list[str]:
-    """A pool has an address outside the advertised route."""
+    """Return the pools that have addresses outside the advertised route."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
     return [
         each.name for each in pools for ends in each.ranges for end in ends if plan and end not in plan.route
@@ -99,7 +99,7 @@ def _outside_route(snapshot: Observations) -> list[str]:
 
 
 def _drifted(snapshot: Observations) -> list[str]:
-    """The pools or their ranges are not as planned, but inside the advertised route."""
+    """Return the pools that differ from the inventory, provided that all pools are inside the advertised route."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
     if plan is None or not pools or _outside_route(snapshot):
         return []
@@ -108,14 +108,14 @@ def _drifted(snapshot: Observations) -> list[str]:
 
 
 def _wrong_assignment(snapshot: Observations) -> list[str]:
-    """The auto-assignment of a pool is not as planned."""
+    """Return the pools whose autoAssign setting differs from the inventory."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
     planned = {each.name: each.auto_assign for each in plan.pools} if plan else {}
     return [each.name for each in pools if each.auto_assign is not planned.get(each.name, each.auto_assign)]
 
 
 def _pod_cidr_outside(snapshot: nodes.Observations) -> list[str]:
-    """The pod CIDR of a node is outside the pod network."""
+    """Return the nodes whose pod CIDR is outside the pod network."""
     plan, found = value_or(snapshot.plan, None), value_or(snapshot.nodes, ())
     ranges = {each.name: nodes.pod_range(each) for each in found}
     return [name for name, one in ranges.items() if plan and one and not one.subnet_of(plan.pod_network)]
@@ -165,7 +165,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="pod-range-outside",
-        symptom="The pods of one node reach nothing, and nothing reaches them.",
+        symptom="The pods on one node have no inbound or outbound connectivity.",
         observation="The node's pod CIDR is outside the pod network (cluster.pod_network).",
         cause="The node was registered manually or with an outdated configuration.",
         remediation=(
@@ -202,12 +202,12 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="metallb-announces-lxc",
-        symptom="A Service has an EXTERNAL-IP that answers inside the cluster only.",
+        symptom="The EXTERNAL-IP of a Service is reachable only from inside the cluster.",
         cause=(
             "The interface list of the L2Advertisement does not include the node interface from the "
             "inventory."
         ),
-        remediation="Name the nodes' interface in the L2Advertisement.",
+        remediation="Add the nodes' interface to the L2Advertisement.",
         inspection="Run `{describe}`, and compare its interfaces with `ip link` on a node.",
         finds=within(Observations, _wrong_interface),
         object="L2Advertisement {services.metallb.namespace}/*",
@@ -215,9 +215,9 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="address-pool-drift",
-        symptom="Services wait for an address although some are free, or get an unplanned one.",
+        symptom="Services get no external IP although addresses are free, or get an unexpected one.",
         cause="The name or the ranges of the address pool differ from the inventory.",
-        remediation="Give the pool the ranges that the inventory plans, or correct the inventory.",
+        remediation="Set the pool's ranges to match the inventory, or correct the inventory.",
         matches=contradicted_in("ranges"),
         finds=within(Observations, _drifted),
         about=("decision-pools-exact",),
@@ -225,7 +225,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="pool-outside-route",
-        symptom="A Service answers at home, but not from the VPS.",
+        symptom="A Service is reachable from the local network, but not from the VPS.",
         cause="The pool contains addresses outside the advertised tailnet route.",
         remediation="Advertise a network that covers all pools, or shrink the pool.",
         matches=contradicted,
@@ -237,7 +237,7 @@ KNOWN_ISSUES = of(
         slug="reserved-pool-open",
         symptom="Another Service has taken the address of the ingress controller, and every website is down.",
         cause="The autoAssign setting of the pool differs from the inventory.",
-        remediation="Set autoAssign as planned: false for the reserved pools, true for the shared one.",
+        remediation="Set autoAssign to match the inventory: false for reserved pools, true for the shared pool.",
         matches=contradicted_in("auto-assign"),
         finds=within(Observations, _wrong_assignment),
         about=("decision-pools-exact",),
@@ -245,7 +245,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="dns-forward-loop",
-        symptom="Pods resolve Services, but no public name.",
+        symptom="Pods can resolve Services, but not public hostnames.",
         cause="The cluster DNS forwards queries for public names to itself.",
         remediation=issue_rules.DNS_FORWARDING_LOOP.remediation,
         inspection="Run `{describe}`, and read the log of the cluster DNS.",

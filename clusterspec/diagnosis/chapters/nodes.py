@@ -42,9 +42,12 @@ Kubelet = Response | Connected | NetworkFailure
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The planned nodes. version: of Kubernetes; vip: the API's; sysctls: the unsafe ones that are allowed.
+    """The nodes as the inventory specifies them.
 
-    own: the networks in which only the running cluster answers.
+    version: the Kubernetes version.
+    vip: the API VIP.
+    sysctls: the allowed unsafe sysctls.
+    own: the networks whose addresses respond only while the cluster is running.
     """
 
     nodes: tuple[Planned, ...]
@@ -57,11 +60,12 @@ class Plan:
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The nodes at one moment. Tables are by the node's name, without the nodes that did not answer.
+    """A snapshot of the nodes. Mappings are keyed by node name and omit nodes that did not respond.
 
-    kubelets: the answer to an anonymous request for the pods, without its body; `Connected` where the kubelet accepts a
-    connection and does not answer. programs: the services that the node's init supervises. optional: the nodes that
-    the inventory allows to be away.
+    kubelets: the response to an unauthenticated request for /pods, without its body. The value is `Connected` if the
+    kubelet accepts the connection but does not respond.
+    programs: the services that the node's init system supervises.
+    optional: the nodes that the inventory allows to be offline.
     """
 
     plan: Plan | Unavailable
@@ -74,20 +78,20 @@ class Observations:
 
     @property
     def pairs(self) -> tuple[tuple[Planned, Node], ...]:
-        """The planned nodes that exist in the API, each with its object there."""
+        """Each inventory node that exists in the cluster, paired with its Node object."""
         plan = value_or(self.plan, None)
         known = {each.name: each for each in value_or(self.nodes, ())}
         return tuple((each, known[each.name]) for each in plan.nodes if each.name in known) if plan else ()
 
     @property
     def complete(self) -> bool:
-        """The nodes in the API are exactly the planned ones."""
+        """Whether the cluster has exactly the nodes in the inventory."""
         plan, names = value_or(self.plan, None), {each.name for each in value_or(self.nodes, ())}
         return plan is not None and names == {each.name for each in plan.nodes}
 
     @property
     def off(self) -> frozenset[str]:
-        """The nodes that report nothing and have an unreachable address. One that reports NotReady is on."""
+        """The nodes that have stopped reporting and are unreachable. A node that reports NotReady is still on."""
         kubelets = value_or(self.kubelets, {})
         lost = (each.name for each in value_or(self.nodes, ()) if ready(each) == UNKNOWN)
         return frozenset(name for name in lost if isinstance(kubelets.get(name), TimedOut | Unreachable))
@@ -110,7 +114,7 @@ def pod_range(one: Node) -> IPv4Network | None:
 
 
 def on_each_node(context: Context, ask: Callable[[str], T]) -> Mapping[str, T]:
-    """Ask all planned nodes at the same time; those that do not answer are left out."""
+    """Call a probe concurrently for every inventory node. Nodes that do not respond are omitted."""
 
     def tried(name: str) -> tuple[T, ...]:
         with contextlib.suppress(CannotObserve, LookupError, OSError):
@@ -157,7 +161,7 @@ def _programs(context: Context) -> Mapping[str, tuple[NodeService, ...]]:
     if configuration and configuration.command:
         file = printed.file("talosconfig", configuration.command)
     if file is None:
-        raise LookupError("the inventory has no file of the credential talosconfig")
+        raise LookupError("the inventory has no file for the credential talosconfig")
     host = node.shell_host(context.vantages["workstation"], timeout=ON_NODE)
 
     def ask(name: str) -> tuple[NodeService, ...]:

@@ -1,4 +1,4 @@
-"""Known causes of nodes that are off, NotReady, or not as planned."""
+"""Known causes of nodes that are powered off, NotReady, or different from the inventory."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ PASSING = frozenset(
     f"node.kubernetes.io/{why}=:NoSchedule"
     for why in ("unschedulable", "disk-pressure", "memory-pressure", "pid-pressure")
 )
-"""The taints that Kubernetes adds and removes, of cordoned nodes for example."""
+"""Temporary taints that Kubernetes manages itself, for example on cordoned nodes."""
 FORBIDDEN = "SysctlForbidden"
 MINUTE = 60
 
@@ -39,18 +39,18 @@ def _not_ready(snapshot: Observations) -> set[str]:
 
 
 def _powered_off(snapshot: Observations) -> list[str]:
-    """A node that may be away, such as a laptop, would hide the cause of every failure while it is."""
+    """Return the powered-off nodes. Optional nodes, such as laptops, are skipped so they do not mask other causes."""
     return sorted(snapshot.off - value_or(snapshot.optional, frozenset[str]()))
 
 
 def _hangs(snapshot: Observations) -> list[str]:
-    """The kubelet of a NotReady node accepts connections and does not answer."""
+    """Return the NotReady nodes whose kubelet accepts connections but does not respond."""
     kubelets = value_or(snapshot.kubelets, {})
     return sorted(name for name in _not_ready(snapshot) if isinstance(kubelets.get(name), Connected))
 
 
 def _reaches_a_kubelet(snapshot: Observations) -> bool:
-    """Only then does a closed port of another node say anything: a packet filter may close them all."""
+    """Return whether any kubelet is reachable. If none is, a firewall may be blocking the port on all nodes."""
     return any(
         isinstance(answer, Response | Connected) for answer in value_or(snapshot.kubelets, {}).values()
     )
@@ -62,7 +62,7 @@ def _kubelet_is_stopped(snapshot: Observations, name: str) -> bool:
 
 
 def _undead(snapshot: Observations) -> list[str]:
-    """The kubelet of a Ready node does not run, or refuses the connections that other kubelets accept."""
+    """Return the Ready nodes whose kubelet is stopped, or refuses connections that other kubelets accept."""
     kubelets = value_or(snapshot.kubelets, {})
 
     def is_gone(name: str) -> bool:
@@ -86,9 +86,9 @@ def _only_workers_are_cordoned(snapshot: Observations) -> bool:
 
 
 def _open(evidence: Evidence) -> list[str]:
-    """A kubelet answers an anonymous request, and not with 401.
+    """Return the kubelets that respond to an unauthenticated request with a status other than 401.
 
-    The scenario's own answers count too: on a busy node, the snapshot's short wait ends before the list of pods.
+    The scenario's own responses are included, because the snapshot's request can time out on a busy node.
     """
     answers = {name: each for name, each in evidence.named(Response).items() if each.port == KUBELET_PORT}
     if snapshot := evidence.snapshot(Observations):
@@ -98,19 +98,22 @@ def _open(evidence: Evidence) -> list[str]:
 
 
 def _other_addresses(snapshot: Observations) -> list[str]:
-    """A node is registered with another address than the planned one."""
+    """Return the nodes whose registered address differs from the inventory."""
     return [node.name for planned, node in snapshot.pairs if node.ipv4 != (str(planned.address),)]
 
 
 def _second_address(snapshot: Observations) -> list[str]:
-    """An interface has two IPv4 addresses besides the API VIP. Of lo, Talos' DNS cache has one."""
+    """Return the nodes with multiple IPv4 addresses on one interface, not counting the API VIP.
+
+    The loopback interface is skipped because the Talos DNS cache adds an address to it.
+    """
     vip = {plan.vip} if (plan := value_or(snapshot.plan, None)) else set[str]()
     cards = ((name, each) for name, found in value_or(snapshot.interfaces, {}).items() for each in found)
     return [name for name, each in cards if each.name != "lo" and len({*each.ipv4} - vip) > 1]
 
 
 def _without_role(snapshot: Observations) -> list[str]:
-    """The role or the taint of a node is not the planned one, and all nodes are Ready."""
+    """Return the nodes whose role or taints differ from the inventory, provided that all nodes are Ready."""
     if _not_ready(snapshot):
         return []  # a NotReady node has other taints
     nodes = ((node, planned.role == CONTROLPLANE) for planned, node in snapshot.pairs)
@@ -120,14 +123,14 @@ def _without_role(snapshot: Observations) -> list[str]:
 
 
 def _cordoned(snapshot: Observations) -> list[str]:
-    """A Ready node accepts no new pods."""
+    """Return the Ready nodes that are unschedulable."""
     return [
         each.name for each in value_or(snapshot.nodes, ()) if ready(each) == READY and not each.schedulable
     ]
 
 
 def _other_version(snapshot: Observations) -> list[str]:
-    """A kubelet has another version than the planned one."""
+    """Return the nodes whose kubelet version differs from the inventory."""
     plan = value_or(snapshot.plan, None)
     return [
         each.name for each in value_or(snapshot.nodes, ()) if plan and each.kubelet_version != plan.version
@@ -135,19 +138,19 @@ def _other_version(snapshot: Observations) -> list[str]:
 
 
 def _other_names(snapshot: Observations) -> list[str]:
-    """The nodes are not the planned ones."""
+    """Return the nodes that exist only in the cluster or only in the inventory."""
     plan, found = value_or(snapshot.plan, None), {each.name for each in value_or(snapshot.nodes, ())}
     return sorted(found ^ {each.name for each in plan.nodes}) if plan and found else []
 
 
 def _clock_off(snapshot: Observations) -> list[str]:
-    """The clock of a node is more than a minute off."""
+    """Return the nodes whose clock is off by more than a minute."""
     clocks = value_or(snapshot.clocks, {}).items()
     return [name for name, each in clocks if abs(each.seconds) - each.uncertainty > MINUTE]
 
 
 def _refused_sysctl(evidence: Evidence) -> list[str]:
-    """A pod with planned sysctls only failed with SysctlForbidden."""
+    """Return the nodes that rejected a pod with SysctlForbidden although the inventory allows its sysctls."""
     snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
     refused = (each for each in evidence.facts(Pod) if each.sysctls and each.reason == FORBIDDEN)
@@ -155,7 +158,7 @@ def _refused_sysctl(evidence: Evidence) -> list[str]:
 
 
 def _allowed_sysctl(evidence: Evidence) -> list[str]:
-    """A pod runs with a sysctl that is not planned."""
+    """Return the nodes that run a pod with a sysctl that the inventory does not allow."""
     snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
     return [
@@ -164,13 +167,13 @@ def _allowed_sysctl(evidence: Evidence) -> list[str]:
 
 
 def _crashed(evidence: Evidence) -> list[NodeService]:
-    """A service of a node has died, and all services run again."""
+    """Return the node services that were restarted, provided that all services are healthy now."""
     programs = evidence.facts(NodeService)
     return [each for each in programs if each.restarts] if all(each.well for each in programs) else []
 
 
 def _pressure(snapshot: Observations) -> list[str]:
-    """A Ready node reports a problem by another condition."""
+    """Return the Ready nodes that report a problem condition, such as DiskPressure."""
     up = (each for each in value_or(snapshot.nodes, ()) if ready(each) == READY)
     return [
         each.name for each in up for one in each.conditions if one.type != "Ready" and one.status == "True"
@@ -178,7 +181,7 @@ def _pressure(snapshot: Observations) -> list[str]:
 
 
 def _resolves_by_itself(evidence: Evidence) -> list[str]:
-    """A resolver of a node is a Service or a pod of the cluster."""
+    """Return the nodes' DNS resolvers that are Services or pods inside the cluster."""
     snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
     return [each.address for each in evidence.facts(Resolver) if plan and each.is_in(plan.own)]
@@ -188,7 +191,7 @@ KNOWN_ISSUES = of(
     "Node *",
     KnownIssue(
         slug="node-powered-off",
-        symptom="A node is NotReady and does not answer; its pods are gone.",
+        symptom="A node is NotReady and unreachable, and its pods are gone.",
         observation="The node has stopped reporting its status, and its address is unreachable.",
         cause="The machine has lost power or network, or its kernel crashed.",
         remediation=issue_rules.NODE_UNREACHABLE.remediation,
@@ -215,7 +218,7 @@ KNOWN_ISSUES = of(
         observation="The node is Ready, but its kubelet service is stopped or refuses connections.",
         cause="After a containerd crash, an orphaned kubelet still renews the node's lease.",
         remediation=issue_rules.KUBELET_STOPPED.remediation,
-        inspection="On {name}, see whether the kubelet runs. Its port may only be closed to the workstation.",
+        inspection="On {name}, check that the kubelet is running. A firewall may just be blocking the workstation.",
         finds=within(Observations, _undead),
         about=("*",),
         confirms=on(Observations, _undead_kubelets_are_stopped),
@@ -243,7 +246,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="static-ip-lost",
-        symptom="A node is registered with an unplanned address, which its certificates and routes do not have.",
+        symptom="A node is registered with an unexpected address that its certificates and routes do not cover.",
         observation="The node is registered with a different address than the inventory specifies.",
         cause="The node lost its static network configuration (META key 10 on Talos) and uses DHCP.",
         describes=messages.describe_node_addresses,
@@ -268,7 +271,7 @@ KNOWN_ISSUES = of(
         symptom="A control-plane node lacks its role or runs ordinary workloads, or a worker has a NoSchedule taint.",
         cause="The node's role label or taints do not match its role in the inventory.",
         remediation=(
-            "Give the node the label and the taint of its role in the inventory, by `kubectl label` and `kubectl "
+            "Give the node the label and the taint of its role in the inventory, using `kubectl label` and `kubectl "
             "taint`."
         ),
         finds=within(Observations, _without_role),
@@ -276,7 +279,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="kubelet-version-skew",
-        symptom="One node runs another version of Kubernetes than the others.",
+        symptom="One node runs a different Kubernetes version than the others.",
         observation="The kubelet version differs from the inventory.",
         cause="An upgrade is incomplete, or the node booted an older image.",
         describes=messages.describe_kubelet_versions,
@@ -286,7 +289,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="node-count-mismatch",
-        symptom="The cluster has more or fewer nodes than planned, and a gate waits for a missing one.",
+        symptom="The cluster has more or fewer nodes than the inventory, and the bootstrap waits for a missing node.",
         cause="The node is in only one of the cluster and the inventory.",
         describes=messages.describe_node_names,
         remediation="Compare `kubectl get nodes` with the inventory: join a missing node, or correct the inventory.",
@@ -305,7 +308,7 @@ KNOWN_ISSUES = of(
         inspection="On {name}, compare the time with that of another machine.",
         finds=within(Observations, _clock_off),
         about=("identity/*", "nodes/*", "certificates/*"),
-        unproven="The machines of the lab share the clock of the computer that it runs on.",
+        unproven="All lab machines share the host's clock.",
     ),
     KnownIssue(
         slug="unsafe-sysctl-not-allowed",
@@ -321,16 +324,16 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="every-sysctl-allowed",
-        symptom="A pod can set unsafe sysctls that are not planned.",
+        symptom="A pod can set unsafe sysctls that the inventory does not allow.",
         observation="The node runs a pod with a sysctl that the inventory does not allow.",
         cause='allowedUnsafeSysctls contains a pattern such as "net.*".',
-        remediation="List the planned sysctls by name.",
+        remediation="List each permitted sysctl by name in allowedUnsafeSysctls.",
         finds=_allowed_sysctl,
         reproduce="clusterspec lab run --profile conformance --fault every_sysctl_allowed",
     ),
     KnownIssue(
         slug="program-crashed",
-        symptom="All services run, but one has been restarted.",
+        symptom="All node services are running, but one has been restarted.",
         observation="The service was restarted by its supervisor.",
         cause="The service crashed.",
         remediation="Read the service's log from before the restart.",
@@ -370,20 +373,20 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="node-without-resolver",
-        symptom="Image pulls fail on one node with 'no such host', while its pods resolve every name.",
+        symptom="Image pulls fail on one node with 'no such host', while its pods resolve hostnames normally.",
         cause="This DNS resolver of a node did not resolve a public hostname.",
         remediation="Correct the node's resolvers.",
-        inspection="Read /etc/resolv.conf on the nodes, and ask {name} for a public name from there.",
+        inspection="Read /etc/resolv.conf on the nodes, and query {name} for a public hostname from there.",
         finds=lambda evidence: [each.address for each in evidence.facts(Resolver) if not each.works],
         object="Resolver *",
         reproduce="clusterspec lab run --profile conformance --fault node_without_resolver",
     ),
     KnownIssue(
         slug="resolver-in-cluster",
-        symptom="After a power cut no public name resolves; Flux and image pulls fail with 'no such host'.",
+        symptom="After a power outage, DNS is down; Flux and image pulls fail with 'no such host'.",
         cause="A node uses this DNS resolver, which runs inside the cluster.",
         remediation="Give every node a resolver outside the cluster, and restart the pods of the cluster DNS.",
-        inspection="Read /etc/resolv.conf on the nodes, and ask {name} for a public name from there.",
+        inspection="Read /etc/resolv.conf on the nodes, and query {name} for a public hostname from there.",
         finds=_resolves_by_itself,
         object="Resolver *",
         underlies=True,

@@ -21,11 +21,14 @@ _STORES = ("etcd", "vault")
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The platform's services at one moment. at: that moment, in UTC.
+    """A snapshot of the platform services.
 
-    mirrored: the registries to mirror, as planned. mirrors: of each node. registry: the workloads of the registry
-    cache. pods: of all namespaces, the unready ones first. jobs: the CronJob for the snapshots of each store ("etcd",
-    "vault"); None if it does not exist.
+    mirrored: the registries that the inventory lists as mirrored.
+    mirrors: the mirrors configured on each node.
+    registry: the workloads of the registry cache.
+    pods: the pods in all namespaces, unready pods first.
+    jobs: the backup CronJob for "etcd" and for "vault", or None if it does not exist.
+    at: the time of the snapshot, in UTC.
     """
 
     mirrored: tuple[str, ...] | Unavailable

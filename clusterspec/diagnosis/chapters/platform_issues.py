@@ -18,11 +18,11 @@ from clusterspec.probes.cluster.backups import Snapshot as Backup
 from clusterspec.probes.nodes.mirrors import Mirror
 
 _OVERDUE = timedelta(hours=25)
-"""A day, and an hour for the job to finish."""
+"""Maximum time between backups: one day, plus an hour for the Job to finish."""
 
 
 def _mirrors(snapshot: Observations) -> dict[str, list[Mirror]]:
-    """Return the mirrors with several endpoints, of each node that answered."""
+    """Return, for each node that responded, the mirrors that have more than one endpoint."""
     nodes = value_or(snapshot.mirrors, {}).items()
     return {
         name: [one for one in each if one.endpoints[1:]] for name, each in nodes if isinstance(each, tuple)
@@ -30,18 +30,18 @@ def _mirrors(snapshot: Observations) -> dict[str, list[Mirror]]:
 
 
 def _skipped(snapshot: Observations) -> list[str]:
-    """A node has no mirror for a registry that is to be mirrored."""
+    """Return the nodes that lack a mirror for a registry that the inventory lists as mirrored."""
     wanted = set(value_or(snapshot.mirrored, ()))
     return [name for name, found in _mirrors(snapshot).items() if wanted - {one.registry for one in found}]
 
 
 def _without_fallback(snapshot: Observations) -> list[str]:
-    """All endpoints of a mirror are on the same host."""
+    """Return the nodes with a mirror whose endpoints are all on the same host."""
     return [name for name, found in _mirrors(snapshot).items() for one in found if len(set(one.hosts)) == 1]
 
 
 def _overdue(snapshot: Observations) -> list[str]:
-    """A CronJob for snapshots is missing or suspended, or has not succeeded recently."""
+    """Return the stores whose backup CronJob is missing, is suspended, or has not succeeded recently."""
     at, jobs = value_or(snapshot.at, None), value_or(snapshot.jobs, {}).items()
     return [
         name
@@ -79,7 +79,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="mirror-without-fallback",
-        symptom="After a power cut no image can be pulled, not even that of the cache.",
+        symptom="After a power outage, no image can be pulled, including the image of the registry cache itself.",
         cause="All endpoints of one of the node's registry mirrors are on the same host.",
         remediation="Configure the upstream registry as the last endpoint.",
         matches=contradicted,
@@ -92,7 +92,7 @@ KNOWN_ISSUES = of(
         slug="backup-overdue",
         symptom="The newest snapshot is more than a day old.",
         cause="The backup CronJob is missing, is suspended, or has not succeeded in the last 25 hours.",
-        remediation="Read the log of its last Job, and run it by hand.",
+        remediation="Read the log of the CronJob's last Job, and start a backup manually.",
         finds=within(Observations, _overdue),
         reproduce="clusterspec lab run --profile conformance --fault backups_overdue",
     ),
@@ -107,7 +107,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="backup-schedule-rare",
-        symptom="The last snapshot is recent, but none follows for weeks.",
+        symptom="The last snapshot is recent, but the next one is weeks away.",
         cause="The backup CronJob is not scheduled to run in the next 25 hours.",
         remediation="Restore a daily schedule.",
         matches=_rare,

@@ -27,12 +27,15 @@ _UNKNOWN = "unknown.invalid"
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The public path at one moment.
+    """A snapshot of the path from the public internet to the cluster.
 
-    ports: connections from the public internet to the services of the VPS. unknown_sni: TLS handshakes with an unknown
-    SNI, at the `VPS` and at the `INGRESS` VIP. plain_http: the VPS' answer to plain HTTP for a website of the cluster.
-    tailnet: the VPS' planned address in the tailnet. route: from the VPS to the API VIP. api: the health of the API at
-    its VIP. exposed: connections from the public internet to the VIPs, by their names.
+    ports: connection attempts from the internet to the services on the VPS.
+    unknown_sni: TLS handshakes with an unknown SNI, at the `VPS` and at the `INGRESS` VIP.
+    plain_http: the response of the VPS to a plain HTTP request for one of the cluster's websites.
+    tailnet: the tailnet address of the VPS, from the inventory.
+    route: the route from the VPS to the API VIP.
+    api: API health at the VIP.
+    exposed: connection attempts from the internet to each VIP, keyed by VIP name.
     """
 
     ports: Mapping[str, Connected | NetworkFailure] | Unavailable
@@ -54,7 +57,7 @@ def _ports(context: Context) -> Mapping[str, Connected | NetworkFailure]:
 
 
 def unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
-    """Shake hands with an unknown SNI, at the VPS and at the ingress VIP."""
+    """Perform a TLS handshake with an unknown SNI at the VPS and at the ingress VIP."""
     inside, outside = context.vantages["workstation"], context.vantages["internet"]
     vip = str(context.inventory.vips.ingress)
     return {
@@ -64,7 +67,7 @@ def unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
 
 
 def forwarded(shown: Mapping[str, Handshake | NetworkFailure]) -> bool:
-    """Return whether the VPS and the ingress VIP answered with the same certificate, or one of the same issuer."""
+    """Return whether the VPS and the ingress VIP presented the same certificate or the same issuer."""
     at_vps, at_vip = shown.get(VPS), shown.get(INGRESS)
     if not isinstance(at_vps, Handshake) or not isinstance(at_vip, Handshake):
         return False
@@ -79,14 +82,14 @@ def closed(snapshot: Observations, service: str) -> bool:
 
 
 def reaches_the_vps(snapshot: Observations) -> bool:
-    """Return whether the VPS itself answers on some port. Otherwise a closed port says nothing of its program."""
+    """Return whether the VPS responds on any port. If not, a closed port does not show that a service is down."""
     return any(isinstance(outcome, Connected | Refused) for outcome in value_or(snapshot.ports, {}).values())
 
 
 def _plain_http(context: Context) -> Response | NetworkFailure:
     hosts = sorted(host for each in context.ask(ingresses.ingresses) for host in each.tls)
     if not hosts:
-        raise LookupError("there is no website")
+        raise LookupError("no Ingress has a TLS host")
     place, headers = f"http://{_public(context)}/", {"Host": hosts[0]}
     return http.get(context.vantages["internet"], place, headers=headers, timeout=QUICK)
 

@@ -1,4 +1,4 @@
-"""Known causes of websites that are not public, and of a cluster that is."""
+"""Known causes of websites that are unreachable from the internet, and of unintended public exposure."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ from clusterspec.probes.web.sessions import Idle
 
 _SOON = timedelta(days=30)
 _ERRORS, _NOT_FOUND = 400, 404
-"""The VPS' own answer to every plain HTTP request."""
+"""The lowest HTTP error status, and the status that the VPS should return for every plain HTTP request."""
 
 
 def _terminated_at_vps(evidence: Evidence) -> bool:
-    """For a website that works at the ingress VIP, the VPS presents its own certificate, as for an unknown name."""
+    """Return whether the VPS presents its default certificate for a website that works at the ingress VIP."""
     path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
     if path is None or snapshot is None:
         return False
@@ -58,14 +58,14 @@ def _exposed(snapshot: Observations) -> bool:
 
 
 def _no_route(snapshot: Observations) -> bool:
-    """The VPS has no tailnet route to the API VIP, which answers at home."""
+    """Return whether the VPS lacks a tailnet route to the API VIP, although the VIP responds on the local network."""
     route, health = value_or(snapshot.route, None), value_or(snapshot.api, None)
     through = isinstance(route, NetworkPath) and route.source == value_or(snapshot.tailnet, "")
     return route is not None and not through and health is not None and health.answering
 
 
 def _garbled(evidence: Evidence) -> bool:
-    """The VPS accepts connections, the ingress VIP has trusted certificates, and no website shakes hands at the VPS."""
+    """Return whether the VPS accepts connections, but TLS fails there for all websites that work at the VIP."""
     path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
     if path is None or snapshot is None or closed(path, PROXY) or _no_route(path):
         return False
@@ -81,12 +81,16 @@ def _expiring(evidence: Evidence) -> bool:
 
 
 def _unplanned(evidence: Evidence) -> bool:
-    """An unplanned host answered with a page."""
+    """Return whether a host that is not in the inventory served a page."""
     return any(each.status < _ERRORS for each in evidence.facts(Response))
 
 
 def _without_login(evidence: Evidence, *, covered: bool) -> list[str]:
-    """A path lacks a login. covered: an Ingress for it requires one, so that another Ingress makes an exception."""
+    """Return the hosts with a path that did not require a login.
+
+    With `covered`, select paths for which an Ingress configures authentication, which implies that another Ingress
+    exempts them. Otherwise select paths with no authentication configured.
+    """
     protected = [each for each in evidence.facts(Ingress) if each.authenticated]
     visits = evidence.facts(Visit)
     return [
@@ -98,16 +102,16 @@ KNOWN_ISSUES = of(
     "VPS {vantages.vps.address}",
     KnownIssue(
         slug="http-passed-on",
-        symptom="A website of the cluster answers on port 80 of the VPS.",
+        symptom="A website of the cluster is served on port 80 of the VPS.",
         observation="The VPS did not respond to a plain HTTP request with its own HTTP 404.",
         cause="The VPS forwards port 80 to the cluster.",
-        remediation="Let the VPS itself answer port 80.",
+        remediation="Serve port 80 on the VPS itself instead of forwarding it.",
         matches=on(Observations, _http_forwarded),
         reproduce="clusterspec lab run --profile conformance --fault http_passed_on",
     ),
     KnownIssue(
         slug="open-to-the-world",
-        symptom="The API VIP answers the public internet.",
+        symptom="The API VIP is reachable from the public internet.",
         observation="A cluster VIP accepted a connection from the public internet.",
         cause="The VPS forwards and masquerades public traffic into the tailnet.",
         remediation="Turn off IP forwarding on the VPS, or filter the traffic into the tailnet.",
@@ -125,7 +129,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="tailscale-bad-cidr",
-        symptom="Every public website is down, but answers at home: the VPS has lost its route.",
+        symptom="All websites work on the local network, but are unreachable from the internet.",
         observation="The VPS has no tailnet route to the API VIP, which responds to the workstation.",
         cause="No node advertises the route, or the tailnet rejects it because the CIDR has host bits set.",
         remediation="Advertise one network without host bits that covers all VIPs, such as 10.0.3.0/27.",
@@ -139,7 +143,7 @@ KNOWN_ISSUES = of(
         slug="unknown-sni-leaks",
         symptom="A website of the VPS is down; scanners reach the ingress controller with any SNI.",
         cause="The VPS forwards TLS connections with an unknown SNI to the ingress controller.",
-        remediation="Make the VPS' own server the default of the map.",
+        remediation="Make the local web server the default entry of the SNI map on the VPS.",
         matches=on(Observations, lambda snapshot: forwarded(value_or(snapshot.unknown_sni, {}))),
         about=("networking/vps_proxy",),
         reproduce="clusterspec lab run --profile conformance --fault unknown_names_passed_on",
@@ -151,7 +155,7 @@ KNOWN_ISSUES = of(
         cause="nginx is not running, because its configuration is invalid or its port is in use.",
         remediation="Run `nginx -t`, and read nginx's log.",
         inspection=(
-            "See whether the VPS {vantages.vps.address} is on and can be reached, and what `ss -lnt` lists there."
+            "Check that the VPS {vantages.vps.address} is running and reachable, and run `ss -lnt` on it."
         ),
         matches=on(Observations, lambda snapshot: closed(snapshot, PROXY)),
         confirms=on(Observations, reaches_the_vps),
@@ -171,7 +175,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="idle-connections-cut",
-        symptom="Long polls, clones and web sockets end after some seconds without data.",
+        symptom="Long polls, Git clones and WebSockets are disconnected after a few idle seconds.",
         observation="An idle connection to a website was closed.",
         cause="The proxy timeout on the VPS is too short.",
         remediation="Raise proxy_timeout on the VPS.",
@@ -180,7 +184,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="vps-certificate-ending",
-        symptom="The VPS' own websites will soon have an expired certificate, while the cluster's are renewed.",
+        symptom="Certificates of websites hosted on the VPS are about to expire, while cluster certificates renew.",
         observation="A certificate of the VPS has expired or expires within 30 days.",
         cause="Renewal fails on the VPS, or the proxy was not reloaded after a renewal.",
         remediation="Renew the certificate, and reload the proxy.",
@@ -189,7 +193,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="host-unplanned",
-        symptom="An internal application answers the public internet.",
+        symptom="An internal application is reachable from the public internet.",
         observation="A host that is not in the inventory responds to requests from the public internet.",
         cause="An Ingress or a wildcard publishes the host.",
         remediation="Add the host to the inventory if it is meant to be public; otherwise remove it from its Ingress.",
@@ -199,7 +203,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="login-missing",
-        symptom="An application that must be behind a login serves anyone.",
+        symptom="An application that should require a login serves unauthenticated users.",
         cause="A path that should require a login did not, and no Ingress configures authentication for it.",
         remediation="Restore the annotation (auth-url), or list the path in public_paths of the service in the "
         "inventory.",
@@ -210,7 +214,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="public-path-too-wide",
-        symptom="Pages beside a public path, such as that of a webhook, need no login either.",
+        symptom="Pages next to an intentionally public path, such as a webhook, are also served without a login.",
         observation="A path did not require a login, although an Ingress configures authentication for it.",
         cause="The rule that exempts a public path has too short a prefix.",
         remediation=(

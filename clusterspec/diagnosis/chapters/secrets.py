@@ -27,11 +27,15 @@ EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS = "external-secrets", "reloader", sea
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The state of all secrets. at: UTC.
+    """A snapshot of secret management.
 
-    servers: of Vault, by pod. external_secrets, sealed: without those of scenarios. keys: of the sealed-secrets
-    controller. pair: of layer 00. operators: the Deployments of External Secrets, sealed-secrets and Reloader.
-    lacked: the Secrets and ConfigMaps that Vault's pods have lacked within the last hour.
+    servers: the seal status of each Vault pod.
+    external_secrets, sealed: the ExternalSecrets and SealedSecrets, excluding those that scenarios created.
+    keys: the keys of the sealed-secrets controller.
+    pair: the sealing key pair from Terraform layer 00, which persists across rebuilds.
+    operators: the Deployments of External Secrets, sealed-secrets and Reloader.
+    at: the time of the snapshot, in UTC.
+    lacked: the missing Secrets and ConfigMaps that Vault pods waited for in the last hour.
     """
 
     servers: Mapping[str, SealStatus | NetworkFailure] | Unavailable
@@ -64,7 +68,7 @@ def _file(context: Context, credential: str) -> Path:
     if reference and reference.command:
         return printed.file(credential, reference.command)
     if reference is None or reference.file is None:
-        raise LookupError(f"the inventory has no file of the credential {credential}")
+        raise LookupError(f"the inventory has no file for the credential {credential}")
     return reference.file
 
 

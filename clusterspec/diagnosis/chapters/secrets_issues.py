@@ -30,34 +30,37 @@ def _a_server_sealed(snapshot: Observations) -> list[str]:
 
 
 def _without_key(snapshot: Observations) -> list[str]:
-    """No server of Vault is unsealed, and their pods lack a Secret or one of its keys."""
+    """Return the Vault pods that wait for a missing Secret or key, provided that no server is unsealed."""
     lacked = [each.pod for each in value_or(snapshot.lacked, ()) if each.missing.of == "Secret"]
     servers = value_or(snapshot.servers, {}).values()
     return lacked if servers and SealStatus(sealed=False) not in servers else []
 
 
 def _as_version_1(snapshot: Observations) -> list[Store]:
-    """A store reads Vault's engine as KV version 1, and none of its ExternalSecrets is Ready."""
+    """Return the stores that are configured for KV version 1 and have no Ready ExternalSecret."""
     stores, found = value_or(snapshot.stores, ()), value_or(snapshot.external_secrets, ())
     failing = {each.store for each in found} - {each.store for each in found if each.ready}
     return [each for each in stores if each.version == "v1" and f"{each.kind}/{each.name}" in failing]
 
 
 def _regenerated(snapshot: Observations) -> list[ExternalSecret]:
-    """An ExternalSecret with a generator is refreshed within a year."""
+    """Return the ExternalSecrets that use a generator and refresh more often than once a year."""
     found = value_or(snapshot.external_secrets, ())
     return [each for each in found if each.generators and each.refresh is not None and each.refresh < _YEAR]
 
 
 def _pair_differs(snapshot: Observations) -> bool:
-    """The key of layer 00 does not match its certificate, or the cluster has another pair."""
+    """Return whether the sealing key from layer 00 does not match its certificate or the cluster's keys."""
     pair = value_or(snapshot.pair, None)
     keys = {key.certificate.public_key for key in value_or(snapshot.keys, ())}
     return pair is not None and (not pair.whole or (bool(keys) and pair.certificate.public_key not in keys))
 
 
 def _other_pair(snapshot: Observations) -> bool:
-    """A SealedSecret that was only sealed for another name or namespace cannot be decrypted either."""
+    """Return whether the key pair differs or a SealedSecret cannot be decrypted.
+
+    Decryption also fails for a SealedSecret that was sealed for a different name or namespace.
+    """
     return _pair_differs(snapshot) or any(secret.undecryptable for secret in value_or(snapshot.sealed, ()))
 
 
@@ -77,7 +80,7 @@ def _expiring(snapshot: Observations) -> bool:
 
 
 def _by_hand(evidence: Evidence) -> tuple[SecretDigests, ...]:
-    """The scenario observed Secrets, and all SealedSecrets are decrypted."""
+    """Return the Secrets that the scenario observed, provided that all SealedSecrets are decrypted."""
     snapshot = evidence.snapshot(Observations)
     sealed = value_or(snapshot.sealed, ()) if snapshot else ()
     return evidence.facts(SecretDigests) if sealed and all(each.decrypted for each in sealed) else ()
@@ -109,7 +112,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="store-kv-version",
-        symptom="A secret store is Ready, and every ExternalSecret that refers to it is not.",
+        symptom="A secret store is Ready, but none of its ExternalSecrets is.",
         observation="The store is configured for KV version 1, and none of its ExternalSecrets is Ready.",
         cause="The Vault secrets engine uses KV version 2.",
         remediation=issue_rules.STORE_KV_VERSION_MISMATCH.remediation,
@@ -120,7 +123,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="eso-generator-rotates",
-        symptom="Logins of a service start to fail hours after its installation.",
+        symptom="A service's password stops working hours after installation.",
         cause=(
             "The ExternalSecret uses a generator and has a refreshInterval below 8760h, so its value is "
             "regenerated."
@@ -134,7 +137,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="secret-change-unheard",
-        symptom="Logins of an application fail hours after its secret was changed in Vault.",
+        symptom="An application fails to authenticate hours after its secret was changed in Vault.",
         cause="The workload has no Reloader annotation, so its pods keep the old value when a Secret changes.",
         remediation="Add the annotation `reloader.stakater.com/auto`, and restart the workload once.",
         finds=among(Consumer, lambda each: each.not_reloaded),
@@ -146,7 +149,7 @@ KNOWN_ISSUES = of(
         symptom="A password is readable in a manifest or in the Git history.",
         observation="The object contains a value that looks like a plaintext credential.",
         cause="The credential was written into a manifest or into chart values.",
-        remediation="Replace the password, keep the new one in Vault, and refer to it.",
+        remediation="Rotate the password, store the new one in Vault, and reference it from the manifest.",
         inspection="Look for the value in the manifests, and see whether it is a secret.",
         matches=contradicted,
         finds=lambda evidence: [each.where for each in evidence.facts(Literal)],
@@ -159,7 +162,7 @@ KNOWN_ISSUES = of(
         observation="The sealing key pair does not match layer 00, or a SealedSecret cannot be decrypted.",
         cause="The cluster lacks the key pair that the SealedSecrets were sealed with.",
         remediation=(
-            "If only some fail, seal them again. If all fail, bring back the key pair of layer 00, and never "
+            "If only some SealedSecrets fail, seal them again. If all fail, restore the layer 00 key pair, and never "
             "replace it while Git has secrets sealed with it."
         ),
         inspection=(
@@ -199,7 +202,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="secret-never-refreshed",
-        symptom="A value changes in Vault, and the cluster keeps the first one.",
+        symptom="A value changes in Vault, but the Secret in the cluster keeps the old value.",
         cause="The ExternalSecret has refreshInterval 0, or a refresh policy that never refreshes it.",
         remediation="Set a refreshInterval.",
         finds=among(ExternalSecret, lambda each: each.sources and each.refresh is None),

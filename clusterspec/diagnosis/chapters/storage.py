@@ -1,4 +1,4 @@
-"""StorageClasses, volumes, claims, and the workloads that provision and mount volumes."""
+"""Snapshot of StorageClasses, PersistentVolumes, PVCs, and the workloads that provision and mount volumes."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass, 
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """provisioners: the workloads of the inventory's service "storage"; pending: pods."""
+    """A snapshot of storage. `provisioners` are the workloads of the inventory's "storage" service."""
 
     classes: tuple[StorageClass, ...] | Unavailable
     volumes: tuple[Volume, ...] | Unavailable

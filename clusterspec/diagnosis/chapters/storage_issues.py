@@ -25,7 +25,7 @@ def _second_default(evidence: Evidence) -> list[str]:
 
 
 def _rolling(evidence: Evidence) -> list[Deployment]:
-    """A single-replica Deployment with an RWO volume has the strategy RollingUpdate."""
+    """Return the single-replica Deployments that combine a ReadWriteOnce volume with RollingUpdate."""
     snapshot = evidence.snapshot(Observations)
     claims = value_or(snapshot.claims, ()) if snapshot else ()
     found = (*evidence.facts(Deployment), *(value_or(snapshot.deployments, ()) if snapshot else ()))
@@ -37,7 +37,7 @@ def _rolling(evidence: Evidence) -> list[Deployment]:
 
 
 def rolled(evidence: Evidence) -> bool:
-    """Tell whether a Deployment with one replica rolls although it has an RWO volume."""
+    """Return whether any single-replica Deployment combines a ReadWriteOnce volume with RollingUpdate."""
     return bool(_rolling(evidence))
 
 
@@ -45,7 +45,7 @@ KNOWN_ISSUES = of(
     "PersistentVolumeClaim *",
     KnownIssue(
         slug="second-default-class",
-        symptom="A claim without a class gets a volume of an unplanned class.",
+        symptom="A PVC without storageClassName gets a volume from an unexpected StorageClass.",
         cause="More than one StorageClass is marked as the default.",
         remediation=(
             "Keep the annotation storageclass.kubernetes.io/is-default-class only on the StorageClass that "
@@ -69,7 +69,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="claim-deleted-in-use",
-        symptom="An application works, and loses its volume at its next restart.",
+        symptom="An application works now, but loses its volume at the next restart.",
         cause="The PVC is marked for deletion, and will be removed once no pod uses it.",
         remediation="Copy the data to a new PVC before the pod exits.",
         finds=among(Claim, lambda each: each.deleting),

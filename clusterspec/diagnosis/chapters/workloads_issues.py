@@ -1,4 +1,4 @@
-"""Known causes of workloads that do not run, and those that only the next pod, rollout or drain meets."""
+"""Known causes of rollouts that do not complete."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from clusterspec.probes.workloads.rollouts import Rollout
 
 
 def _stuck(evidence: Evidence) -> list[object]:
-    """A workload keeps pods of an earlier version, and no volume is the reason."""
+    """Return the workloads that still run pods of an earlier revision for a reason other than an RWO volume."""
     old = [each for each in evidence.facts(Rollout) if each.old and not each.paused and not rolled(evidence)]
     return [
         *old,
@@ -21,7 +21,7 @@ KNOWN_ISSUES = of(
     "*",
     KnownIssue(
         slug="rollout-stuck",
-        symptom="An application works, but in an earlier version than its Deployment says.",
+        symptom="An application works, but runs an older version than its Deployment specifies.",
         observation="The workload still runs pods of an earlier revision.",
         cause="The new pods do not become Ready.",
         remediation="Read the events and the log of the new pod; then correct the Deployment, or undo the rollout.",
@@ -30,7 +30,7 @@ KNOWN_ISSUES = of(
     ),
     KnownIssue(
         slug="rollout-paused",
-        symptom="A new version of a Deployment is applied, and no pod changes.",
+        symptom="A new version of a Deployment is applied, but its pods are not replaced.",
         cause="The Deployment is paused.",
         remediation="Run `kubectl rollout resume` once the new version is meant to start.",
         finds=among(Rollout, lambda each: each.paused),
