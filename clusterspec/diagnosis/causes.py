@@ -27,7 +27,7 @@ from clusterspec.reports.model import Scenario
 
 FACTS = ": facts"
 """Name suffix of the attachments that contain a category's snapshot as JSON."""
-_SIGNS_IN = "identity/*"
+_LOGIN_FEATURES = "identity/*"
 """Pattern for the features whose scenarios need the identity provider at its public hostname."""
 
 
@@ -43,12 +43,14 @@ def text_of(attachment: Any) -> str:
 @cache
 def tables() -> Mapping[str, tuple[KnownIssue, ...]]:
     """Return the known issues of every category, keyed by module name."""
-    found = {
-        each.name: importlib.import_module(f"{chapters.__name__}.{each.name}")
-        for each in pkgutil.iter_modules(chapters.__path__)
+    modules = {
+        module_info.name: importlib.import_module(f"{chapters.__name__}.{module_info.name}")
+        for module_info in pkgutil.iter_modules(chapters.__path__)
     }
-    written = {name: module.KNOWN_ISSUES for name, module in found.items() if hasattr(module, "KNOWN_ISSUES")}
-    return {**written, "named": traced_issues.issues()}
+    issues_by_module = {
+        name: module.KNOWN_ISSUES for name, module in modules.items() if hasattr(module, "KNOWN_ISSUES")
+    }
+    return {**issues_by_module, "named": traced_issues.issues()}
 
 
 @cache
@@ -57,18 +59,20 @@ def discover() -> Mapping[str, KnownIssue]:
 
     Raises ValueError if two known issues have the same slug.
     """
-    found = [each for table in tables().values() for each in table]
-    known = {each.slug: each for each in sorted(found, key=lambda one: ("*" in one.about, one.slug))}
-    if len(known) < len(found):
+    issues = [issue for table in tables().values() for issue in table]
+    by_slug = {
+        issue.slug: issue for issue in sorted(issues, key=lambda issue: ("*" in issue.about, issue.slug))
+    }
+    if len(by_slug) < len(issues):
         raise ValueError("two known issues have the same slug")
-    return known
+    return by_slug
 
 
 def known(relation: Mapping[str, Iterable[str]]) -> Mapping[str, KnownIssue]:
     """Return all known issues, each extended with the scenarios that its faults break (`faults.fault.relation`)."""
     return {
-        slug: replace(each, about=tuple(dict.fromkeys((*each.about, *relation.get(slug, ())))))
-        for slug, each in discover().items()
+        slug: replace(issue, about=tuple(dict.fromkeys((*issue.about, *relation.get(slug, ())))))
+        for slug, issue in discover().items()
     }
 
 
@@ -77,14 +81,16 @@ def candidates(scenario: Name, proven: Iterable[str]) -> tuple[str, ...]:
 
     These are the causes shown by fault injection (`proven`), and the known issues that list the scenario's ID.
     """
-    named = (slug for slug, each in discover().items() if each.names(scenario))
-    return tuple(dict.fromkeys((*proven, *named)))
+    listed_slugs = (slug for slug, issue in discover().items() if issue.names(scenario))
+    return tuple(dict.fromkeys((*proven, *listed_slugs)))
 
 
 def identified(evidence: Evidence, relation: Mapping[str, Iterable[str]]) -> bool:
     """Return whether the evidence matches a known issue that is specific to this scenario or its feature."""
-    close = (each for each in known(relation).values() if each.breadth(evidence.scenario) < CHAPTER)
-    return any(each.matches(evidence) for each in close)
+    specific_issues = (
+        issue for issue in known(relation).values() if issue.breadth(evidence.scenario) < CHAPTER
+    )
+    return any(issue.matches(evidence) for issue in specific_issues)
 
 
 class Naming:
@@ -107,18 +113,18 @@ class Naming:
         """
         if not scenario.verdict.red:
             return ()
-        evidence = self._evidence(scenario)
+        evidence = self._get_evidence(scenario)
         breadths = {slug: each.breadth(evidence.scenario) for slug, each in self._known.items()}
         too_broad = NONE if _may_follow_from_an_outage(scenario, evidence) else ANY_SCENARIO
-        found = [
+        matching_slugs = [
             slug
             for slug, issue in self._known.items()
             if breadths[slug] < too_broad and issue.matches(evidence)
         ]
-        breadths |= {slug: -1 for slug in found if _underlies(self._known[slug], evidence)}
-        closest = min((breadths[slug] for slug in found), default=NONE)
-        vague = closest >= CHAPTER and sum(breadths[slug] == closest for slug in found) > 1
-        return () if vague else tuple(sorted(found, key=breadths.__getitem__))
+        breadths |= {slug: -1 for slug in matching_slugs if _is_underlying(self._known[slug], evidence)}
+        closest = min((breadths[slug] for slug in matching_slugs), default=NONE)
+        is_ambiguous = closest >= CHAPTER and sum(breadths[slug] == closest for slug in matching_slugs) > 1
+        return () if is_ambiguous else tuple(sorted(matching_slugs, key=breadths.__getitem__))
 
     def issues(self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]) -> list[Finding]:
         """Return findings for the most specific of these known issues, or only for the first if it is underlying.
@@ -126,21 +132,23 @@ class Naming:
         A finding is marked as a suspect if its evidence is not confirmed, or if no fault links the issue to the
         scenario's feature.
         """
-        evidence = self._evidence(scenario)
+        evidence = self._get_evidence(scenario)
         matching = [self._known[slug] for slug in slugs]
         if not matching:
             return []
         breadth = matching[0].breadth(evidence.scenario)
         closest = [issue for issue in matching if issue.breadth(evidence.scenario) == breadth]
         by_subject: dict[Ref, Finding] = {}
-        for issue in closest[:1] if _underlies(closest[0], evidence) else closest:
-            blinded = issue.underlies and scenario.verdict is model.Verdict.UNKNOWN
-            connected = breadth < CHAPTER or blinded or issue.slug == self.root(scenario)
+        for issue in closest[:1] if _is_underlying(closest[0], evidence) else closest:
+            prevents_observation = issue.underlies and scenario.verdict is model.Verdict.UNKNOWN
+            connected = breadth < CHAPTER or prevents_observation or issue.slug == self.root(scenario)
             confirmed = connected and issue.confirms(evidence)
             if scenario.broken and not confirmed:
                 continue  # an exception in the step's own code is no reason to suspect the cluster
-            for found in issue.findings(evidence, settings):
-                by_subject.setdefault(found.object, found if confirmed else issue.as_suspect(found, settings))
+            for finding in issue.findings(evidence, settings):
+                by_subject.setdefault(
+                    finding.object, finding if confirmed else issue.as_suspect(finding, settings)
+                )
         return list(by_subject.values())
 
     def root(self, scenario: Scenario) -> str:
@@ -148,52 +156,58 @@ class Naming:
 
         This explains failures that have no cause of their own. Returns "" unless exactly one issue qualifies.
         """
-        failed = [each for each in scenario.steps if each.error]
-        evidence = self._evidence(scenario)
-        if failed and not _out_of_reach(replace(evidence, observed=_observed(failed))):
+        failed_steps = [step for step in scenario.steps if step.error]
+        evidence = self._get_evidence(scenario)
+        if failed_steps and not _has_unreachable_target(
+            replace(evidence, observed=_collect_step_facts(failed_steps))
+        ):
             return ""
-        texts = json.dumps([evidence.observed, [each.error for each in failed]], ensure_ascii=False)
-        needed = _provider(evidence) if evidence.scenario.matches(_SIGNS_IN) else ""
-        found = [
-            each.slug
-            for each in self._known.values()
-            if each.closes is not nothing
-            and any(host == needed or _names(texts, host) for host in each.closes(evidence))
+        texts = json.dumps([evidence.observed, [step.error for step in failed_steps]], ensure_ascii=False)
+        provider_host = _get_provider_host(evidence) if evidence.scenario.matches(_LOGIN_FEATURES) else ""
+        blocking_slugs = [
+            issue.slug
+            for issue in self._known.values()
+            if issue.closes is not nothing
+            and any(host == provider_host or _names(texts, host) for host in issue.closes(evidence))
         ]
-        return found[0] if len(found) == 1 else ""
+        return blocking_slugs[0] if len(blocking_slugs) == 1 else ""
 
-    def _evidence(self, scenario: Scenario) -> Evidence:
+    def _get_evidence(self, scenario: Scenario) -> Evidence:
         if self._latest is None or self._latest[0] is not scenario:
-            self._last = _completed(looks_of(scenario, self._read), self._last)
+            self._last = _merge_snapshots(looks_of(scenario, self._read), self._last)
             self._latest = scenario, evidence_of(scenario, self._last)
         return self._latest[1]
 
 
-def _completed(snapshots: Mapping[type, object], earlier: Mapping[type, object]) -> Mapping[type, object]:
+def _merge_snapshots(
+    snapshots: Mapping[type, object], earlier: Mapping[type, object]
+) -> Mapping[type, object]:
     """Return the snapshots, with unavailable fields filled in from the earlier snapshots."""
-    found: dict[type, object] = {**earlier, **snapshots}
+    merged: dict[type, object] = {**earlier, **snapshots}
     for kind in snapshots.keys() & earlier.keys():
         new, old = cast("Any", snapshots[kind]), earlier[kind]
-        unseen = (each.name for each in fields(new) if isinstance(getattr(new, each.name), Unavailable))
-        found[kind] = replace(new, **{name: getattr(old, name) for name in unseen})
-    return found
+        unavailable_fields = (
+            field.name for field in fields(new) if isinstance(getattr(new, field.name), Unavailable)
+        )
+        merged[kind] = replace(new, **{name: getattr(old, name) for name in unavailable_fields})
+    return merged
 
 
-def _underlies(issue: KnownIssue, evidence: Evidence) -> bool:
+def _is_underlying(issue: KnownIssue, evidence: Evidence) -> bool:
     return issue.underlies and issue.confirms(evidence)
 
 
 def _may_follow_from_an_outage(scenario: Scenario, evidence: Evidence) -> bool:
     """Return whether a node or API outage could explain the failure. An outage cannot explain a wrong value."""
     waited_in_vain = any(step.error and step.fact is not None for step in scenario.steps)
-    return scenario.verdict is not model.Verdict.FAIL or waited_in_vain or _out_of_reach(evidence)
+    return scenario.verdict is not model.Verdict.FAIL or waited_in_vain or _has_unreachable_target(evidence)
 
 
-def _out_of_reach(evidence: Evidence) -> bool:
+def _has_unreachable_target(evidence: Evidence) -> bool:
     return bool(evidence.facts(NetworkFailure) or evidence.facts(CannotObserve))
 
 
-def _provider(evidence: Evidence) -> str:
+def _get_provider_host(evidence: Evidence) -> str:
     snapshot = evidence.snapshot(identity.Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
     return plan.host if plan else ""
@@ -206,35 +220,46 @@ def _names(text: str, host: str) -> bool:
 def name_of(scenario: Scenario) -> Name:
     """Return the stable name of a recorded scenario."""
     feature = scenario.feature_file.removeprefix("features/").removesuffix(".feature")
-    known, _, row = scenario.id.partition("[")
-    return Name(feature, known, row.removesuffix("]"))
+    scenario_id, _, row = scenario.id.partition("[")
+    return Name(feature, scenario_id, row.removesuffix("]"))
 
 
 def evidence_of(scenario: Scenario, snapshots: Mapping[type, object]) -> Evidence:
     """Return the recorded facts of a scenario, with these snapshots."""
-    outside = (each.fact for each in scenario.observations if each.fact is not None)
+    scenario_facts = (
+        observation.fact for observation in scenario.observations if observation.fact is not None
+    )
     return Evidence(
         scenario=name_of(scenario),
-        observed=(*_observed(scenario.steps), *outside),
+        observed=(*_collect_step_facts(scenario.steps), *scenario_facts),
         snapshots=snapshots,
         findings=tuple(scenario.findings),
     )
 
 
-def _observed(steps: Iterable[Any]) -> tuple[facts.JSON, ...]:
-    found = (fact for step in steps for fact in (*(each.fact for each in step.observations), step.fact))
-    return tuple(each for each in found if each is not None)
+def _collect_step_facts(steps: Iterable[Any]) -> tuple[facts.JSON, ...]:
+    step_facts = (
+        fact
+        for step in steps
+        for fact in (*(observation.fact for observation in step.observations), step.fact)
+    )
+    return tuple(fact for fact in step_facts if fact is not None)
 
 
 def looks_of(scenario: Scenario, read: Read) -> Mapping[type, object]:
     """Return the snapshots in a scenario's attachments, by type; those that cannot be decoded are left out."""
-    kept = [*(each for step in scenario.steps for each in step.attachments), *scenario.attachments]
-    found = (_look(read(each)) for each in kept if each.name.endswith(FACTS))
-    return {type(each): each for each in found if each is not None}
+    attachments = [
+        *(attachment for step in scenario.steps for attachment in step.attachments),
+        *scenario.attachments,
+    ]
+    snapshots = (
+        _decode_snapshot(read(attachment)) for attachment in attachments if attachment.name.endswith(FACTS)
+    )
+    return {type(snapshot): snapshot for snapshot in snapshots if snapshot is not None}
 
 
 @lru_cache(maxsize=64)
-def _look(text: str) -> object | None:
+def _decode_snapshot(text: str) -> object | None:
     """Decode a snapshot. The result is cached because scenarios that fail together share snapshots."""
     try:
         return facts.decode(json.loads(text))

@@ -35,26 +35,26 @@ from clusterspec.reports.model import Cause
 T = TypeVar("T")
 JSON = Any
 """Dicts with string keys, lists, strings, numbers, booleans, None."""
-_ROOMS = ("probes", "inventory", "diagnosis", "health", "findings", "kube", "tracing")
+_ALLOWED_PACKAGES = ("probes", "inventory", "diagnosis", "health", "findings", "kube", "tracing")
 _FINDING = "probes.findings.Finding"
 _DEFECT = "health.model.Defect"
 """The type name under which earlier releases recorded analyzer findings."""
 _TYPE, _FIELDS = "type", "fields"
 _STORED = {"Observations": "Look", "Unavailable": "Unseen"}
 """Maps class names in this package to the names used in run records, which remain available as aliases."""
-_DEEP = 24
+_MAX_DEPTH = 24
 """Values that are nested more deeply are encoded as text."""
 _AS_TEXT = (date, IPv4Address, IPv6Address, IPv4Network, IPv6Network, PurePath)
 
 
 def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - one branch per type
     """Return a value as JSON. A value of an unsupported type is converted with ``str``."""
-    if depth > _DEEP:
+    if depth > _MAX_DEPTH:
         return str(value)
-    within = depth + 1
+    child_depth = depth + 1
     match value:
         case Enum():
-            return _typed(type(value), {"value": encode(value.value, within)})
+            return _tag_with_type(type(value), {"value": encode(value.value, child_depth)})
         case None | bool() | int() | float():
             return value
         case str():
@@ -69,37 +69,43 @@ def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - one 
         case datetime():
             return value.isoformat()
         case CannotObserve():
-            return _typed(type(value), {name: str(getattr(value, name)) for name in _UNSEEN})
+            return _tag_with_type(
+                type(value), {name: str(getattr(value, name)) for name in _CANNOT_OBSERVE_FIELDS}
+            )
         case _ if isinstance(value, _AS_TEXT):
             return str(value)
         case _:
-            return _composed(value, within)
+            return _encode_container(value, child_depth)
 
 
-_UNSEEN = ("what", "vantage", "because")
+_CANNOT_OBSERVE_FIELDS = ("what", "vantage", "because")
 
 
-def _composed(value: object, depth: int) -> JSON:
+def _encode_container(value: object, depth: int) -> JSON:
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return _typed(type(value), dict(_fields(value, depth)))
+        return _tag_with_type(type(value), dict(_encode_fields(value, depth)))
     if isinstance(value, tuple) and hasattr(type(cast("object", value)), "_asdict"):
         fields = cast("Any", value)._asdict()
-        return _typed(type(cast("object", value)), {key: encode(each, depth) for key, each in fields.items()})
+        return _tag_with_type(
+            type(cast("object", value)), {key: encode(child, depth) for key, child in fields.items()}
+        )
     if isinstance(value, Mapping):
         pairs = cast("Mapping[object, object]", value).items()
-        found = {_key(key): encode(each, depth) for key, each in pairs}
+        encoded = {_encode_key(key): encode(child, depth) for key, child in pairs}
         return (
-            {_TYPE: "dict", _FIELDS: {"items": list(map(list, found.items()))}} if _is_typed(found) else found
+            {_TYPE: "dict", _FIELDS: {"items": list(map(list, encoded.items()))}}
+            if _is_typed(encoded)
+            else encoded
         )
     if isinstance(value, AbstractSet):
-        each = [encode(one, depth) for one in cast("AbstractSet[object]", value)]
-        return sorted(each, key=lambda one: json.dumps(one, sort_keys=True))
+        elements = [encode(element, depth) for element in cast("AbstractSet[object]", value)]
+        return sorted(elements, key=lambda element: json.dumps(element, sort_keys=True))
     if isinstance(value, list | tuple):
-        return [encode(one, depth) for one in cast("list[object]", value)]
+        return [encode(element, depth) for element in cast("list[object]", value)]
     return str(value)
 
 
-def _typed(kind: type, fields: Mapping[str, JSON]) -> JSON:
+def _tag_with_type(kind: type, fields: Mapping[str, JSON]) -> JSON:
     module, name = former.stored(kind.__module__), kind.__qualname__
     return {
         _TYPE: f"{module}.{_STORED.get(name, name) if module.startswith('diagnosis.') else name}",
@@ -107,18 +113,18 @@ def _typed(kind: type, fields: Mapping[str, JSON]) -> JSON:
     }
 
 
-def _fields(value: Any, depth: int) -> Iterator[tuple[str, JSON]]:
-    for each in dataclasses.fields(value):
+def _encode_fields(value: Any, depth: int) -> Iterator[tuple[str, JSON]]:
+    for field in dataclasses.fields(value):
         has_default = not (
-            each.default is dataclasses.MISSING and each.default_factory is dataclasses.MISSING
+            field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING
         )
-        if each.repr:
-            yield each.name, encode(getattr(value, each.name), depth)
+        if field.repr:
+            yield field.name, encode(getattr(value, field.name), depth)
         elif not has_default:
-            yield each.name, "" if isinstance(getattr(value, each.name), str) else {}
+            yield field.name, "" if isinstance(getattr(value, field.name), str) else {}
 
 
-def _key(key: object) -> str:
+def _encode_key(key: object) -> str:
     return str(key.value if isinstance(key, Enum) else key)
 
 
@@ -132,86 +138,90 @@ def decode(document: JSON) -> object | None:
     Plain JSON is returned unchanged, except that typed values nested in it are decoded.
     """
     if isinstance(document, list):
-        return [decode(one) for one in cast("list[JSON]", document)]
+        return [decode(element) for element in cast("list[JSON]", document)]
     if not isinstance(document, Mapping):
         return document
-    known = cast("Mapping[str, JSON]", document)
-    if not _is_typed(known):
-        return {key: decode(each) for key, each in known.items()}
-    fields: Any = known[_FIELDS]
+    mapping = cast("Mapping[str, JSON]", document)
+    if not _is_typed(mapping):
+        return {key: decode(child) for key, child in mapping.items()}
+    fields: Any = mapping[_FIELDS]
     if not isinstance(fields, Mapping):
         return None
-    decoded = {str(key): decode(each) for key, each in cast("Mapping[str, JSON]", fields).items()}
-    return _made(str(known[_TYPE]), decoded)
+    decoded = {str(key): decode(child) for key, child in cast("Mapping[str, JSON]", fields).items()}
+    return _build_value(str(mapping[_TYPE]), decoded)
 
 
-def _made(name: str, fields: dict[str, Any]) -> object | None:  # noqa: PLR0911 - one branch per type
+def _build_value(name: str, fields: dict[str, Any]) -> object | None:  # noqa: PLR0911 - one branch per type
     if name == "dict":
         return dict(fields.get("items", ()))
     if name == "bytes":
         return str(fields.get("sha256", "")).encode()
-    kind = _resolved(name)
+    kind = _resolve_type(name)
     if kind is None:
         return None
     try:
         if issubclass(kind, Enum):
             return kind(fields.get("value"))
         if issubclass(kind, CannotObserve):
-            return kind(*(fields[each] for each in _UNSEEN))
+            return kind(*(fields[field_name] for field_name in _CANNOT_OBSERVE_FIELDS))
         if issubclass(kind, Finding):
             return finding_of(
-                _adapter(Cause).validate_python(_of_defect(fields) if name == _DEFECT else fields)
+                _get_adapter(Cause).validate_python(
+                    _convert_legacy_defect(fields) if name == _DEFECT else fields
+                )
             )
         if issubclass(kind, Ref | Evidence):
             return cast("Any", kind)(**fields)
-        return _adapter(cast("Any", kind)).validate_python(fields)
+        return _get_adapter(cast("Any", kind)).validate_python(fields)
     except (ValidationError, PydanticUserError, NameError, ValueError, TypeError, KeyError):
         return None
 
 
-def _of_defect(fields: Mapping[str, Any]) -> dict[str, Any]:
+def _convert_legacy_defect(fields: Mapping[str, Any]) -> dict[str, Any]:
     rule = getattr(fields.get("rule"), "reason", "")
     return {**fields, "rule": rule, "warning": fields.get("level") == "warning"}
 
 
 @cache
-def _adapter(kind: type) -> TypeAdapter[Any]:
+def _get_adapter(kind: type) -> TypeAdapter[Any]:
     return TypeAdapter(kind)
 
 
 @cache
-def _resolved(name: str) -> type | None:
+def _resolve_type(name: str) -> type | None:
     """Return the class with this recorded name. A record can only import classes from the allowed packages."""
     if name in {_FINDING, _DEFECT}:
         return Finding
     module, _, kind = name.rpartition(".")
-    if module.partition(".")[0] not in _ROOMS:
+    if module.partition(".")[0] not in _ALLOWED_PACKAGES:
         return None
     try:
-        found = getattr(importlib.import_module(former.current(module)), kind, None)
+        resolved_type = getattr(importlib.import_module(former.current(module)), kind, None)
     except ImportError:
         return None
-    if not isinstance(found, type):
+    if not isinstance(resolved_type, type):
         return None
-    ours = dataclasses.is_dataclass(found) or issubclass(found, Enum | tuple | CannotObserve)
-    return cast("type", found) if ours else None
+    is_supported = dataclasses.is_dataclass(resolved_type) or issubclass(
+        resolved_type, Enum | tuple | CannotObserve
+    )
+    return cast("type", resolved_type) if is_supported else None
 
 
 def facts(document: JSON, kind: type[T]) -> Iterator[T]:
     """Yield every value of a type or its subclasses in a document, at any depth."""
     if isinstance(document, list):
-        for one in cast("list[JSON]", document):
-            yield from facts(one, kind)
+        for element in cast("list[JSON]", document):
+            yield from facts(element, kind)
     elif isinstance(document, Mapping):
-        known = cast("Mapping[str, JSON]", document)
-        if _is_typed(known) and _may_be(str(known[_TYPE]), kind):
-            found = decode(known)
-            if isinstance(found, kind):
-                yield found
-        for each in known.values():
-            yield from facts(each, kind)
+        mapping = cast("Mapping[str, JSON]", document)
+        if _is_typed(mapping) and _is_subtype(str(mapping[_TYPE]), kind):
+            decoded = decode(mapping)
+            if isinstance(decoded, kind):
+                yield decoded
+        for child in mapping.values():
+            yield from facts(child, kind)
 
 
-def _may_be(name: str, kind: type) -> bool:
-    found = _resolved(name)
-    return found is not None and issubclass(found, kind)
+def _is_subtype(name: str, kind: type) -> bool:
+    resolved_type = _resolve_type(name)
+    return resolved_type is not None and issubclass(resolved_type, kind)

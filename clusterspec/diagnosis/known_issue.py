@@ -43,8 +43,8 @@ class Evidence:
 
     def named(self, kind: type[T]) -> dict[str, T]:
         """Return the observed values of a type that a step recorded in a mapping, with keys such as hostnames."""
-        tables = (cast("dict[str, facts.JSON]", each) for each in self.observed if isinstance(each, dict))
-        return {key: one for each in tables for key in each for one in facts.facts(each[key], kind)}
+        tables = (cast("dict[str, facts.JSON]", table) for table in self.observed if isinstance(table, dict))
+        return {key: value for table in tables for key in table for value in facts.facts(table[key], kind)}
 
     def snapshot(self, kind: type[T]) -> T | None:
         """Return the snapshot of this type, or None if it was not recorded."""
@@ -71,13 +71,14 @@ def nothing(_evidence: Evidence) -> frozenset[str]:
 
 def contradicted(evidence: Evidence) -> bool:
     """Return whether the scenario's repository check reported a violation that is not waived."""
-    return any(each.level == "violation" and not each.waived for each in evidence.findings)
+    return any(violation.level == "violation" and not violation.waived for violation in evidence.findings)
 
 
 def contradicted_in(aspect: str) -> Callable[[Evidence], bool]:
     """Return a predicate that is true if the repository violates this aspect of the scenario's check."""
     return lambda evidence: any(
-        each.aspect == aspect and each.level == "violation" and not each.waived for each in evidence.findings
+        violation.aspect == aspect and violation.level == "violation" and not violation.waived
+        for violation in evidence.findings
     )
 
 
@@ -85,25 +86,25 @@ def on(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
     """Return a predicate that evaluates a snapshot of this type, and is false if there is none."""
 
     def matches(evidence: Evidence) -> bool:
-        found = evidence.snapshot(kind)
-        return found is not None and match(found)
+        snapshot = evidence.snapshot(kind)
+        return snapshot is not None and match(snapshot)
 
     return matches
 
 
 def within(kind: type[T], find: Callable[[T], Iterable[object]]) -> Finds:
     """Return a function that finds the affected objects in a snapshot of this type."""
-    return lambda evidence: () if (found := evidence.snapshot(kind)) is None else find(found)
+    return lambda evidence: () if (snapshot := evidence.snapshot(kind)) is None else find(snapshot)
 
 
-def among(kind: type[T], wrong: Callable[[T], object]) -> Finds:
+def among(kind: type[T], is_affected: Callable[[T], object]) -> Finds:
     """Return a function that selects the affected objects from the observed values of this type."""
-    return lambda evidence: filter(wrong, evidence.facts(kind))
+    return lambda evidence: filter(is_affected, evidence.facts(kind))
 
 
 def either(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool]:
     """Return a predicate that is true if any of these predicates is."""
-    return lambda evidence: any(each(evidence) for each in matches)
+    return lambda evidence: any(predicate(evidence) for predicate in matches)
 
 
 @dataclass(frozen=True, slots=True)
@@ -156,8 +157,8 @@ class KnownIssue:
 
     def __post_init__(self) -> None:
         if self.finds is not nothing:
-            found = either(self.matches, lambda evidence: bool(list(self.finds(evidence))))
-            object.__setattr__(self, "matches", found)
+            predicate = either(self.matches, lambda evidence: bool(list(self.finds(evidence))))
+            object.__setattr__(self, "matches", predicate)
 
     def format_message(self, observed: str = "") -> str:
         """Return the observation, followed by the likely cause if there is one."""
@@ -168,7 +169,9 @@ class KnownIssue:
     def findings(self, evidence: Evidence, settings: Mapping[str, str]) -> tuple[ObjectFinding, ...]:
         """Return one finding per affected object. `settings` maps inventory keys to their values."""
         pattern = filled(self.object, settings)
-        found = {_named(pattern, value): value for value in self.finds(evidence)} or {pattern.strip(" *"): ""}
+        values_by_name = {_format_object_name(pattern, value): value for value in self.finds(evidence)} or {
+            pattern.strip(" *"): ""
+        }
         message = self.format_message(self.describes(evidence) if self.describes else "")
         return tuple(
             ObjectFinding(
@@ -181,7 +184,7 @@ class KnownIssue:
                 hosts=self._hosts(value, settings),
                 symptom="tls" if self.breaks_tls else "",
             ).quoting(*([str(value)] if is_dataclass(value) else []))
-            for name, value in found.items()
+            for name, value in values_by_name.items()
         )
 
     def _hosts(self, value: object, settings: Mapping[str, str]) -> tuple[str, ...]:
@@ -191,12 +194,12 @@ class KnownIssue:
 
     def as_suspect(self, finding: ObjectFinding, settings: Mapping[str, str]) -> ObjectFinding:
         """Mark a finding as unconfirmed, and replace its remediation with the read-only inspection step."""
-        words = {
+        substitutions = {
             **settings,
             "name": finding.object.name,
             "describe": finding.object.kubectl("describe"),
         }
-        return replace(finding, suspect=True, remediation=filled(self.inspection, words))
+        return replace(finding, suspect=True, remediation=filled(self.inspection, substitutions))
 
     def can_be_behind(self, traced: ObjectFinding) -> bool:
         """Return whether this issue can be the root cause of a traced finding."""
@@ -205,7 +208,7 @@ class KnownIssue:
 
     def names(self, scenario: Name) -> bool:
         """Return whether `about` lists the scenario's ID, and not only its feature or category."""
-        return any(each.partition("[")[0] == scenario.id for each in self.about)
+        return any(pattern.partition("[")[0] == scenario.id for pattern in self.about)
 
     def explains(self, scenario: Name) -> bool:
         """Tell whether this is a possible cause for a scenario."""
@@ -217,35 +220,37 @@ class KnownIssue:
         The result is 0 for its ID, 1 for its feature, `CHAPTER` for its category, `ANY_SCENARIO` for "*", and `NONE`
         for no match.
         """
-        return min((_breadth(each) for each in self.about if scenario.matches(each)), default=NONE)
+        return min((_breadth(pattern) for pattern in self.about if scenario.matches(pattern)), default=NONE)
 
 
-def of(usual: str, *issues: KnownIssue, inspection: str = "") -> tuple[KnownIssue, ...]:
+def of(default_object: str, *issues: KnownIssue, inspection: str = "") -> tuple[KnownIssue, ...]:
     """Return a category's known issues, with defaults filled in for `object` and `inspection`."""
     return tuple(
-        replace(issue, object=issue.object or usual, inspection=issue.inspection or inspection)
+        replace(issue, object=issue.object or default_object, inspection=issue.inspection or inspection)
         for issue in issues
     )
 
 
 def filled(pattern: str, settings: Mapping[str, str]) -> str:
     """Replace the inventory keys in braces with their values."""
-    return _KEY.sub(lambda key: settings.get(key[1]) or _usual(key[1]), pattern)
+    return _KEY.sub(lambda key: settings.get(key[1]) or _get_default_value(key[1]), pattern)
 
 
-def _usual(key: str) -> str:
+def _get_default_value(key: str) -> str:
     """Return the text for an unset key. A workload name defaults to the name of its `[services]` table."""
     return key.split(".")[-2] if key.endswith(".workload") else f"[{key}]"
 
 
-def _named(pattern: str, found: object) -> str:
-    name = "/".join(filter(None, (getattr(found, "namespace", ""), str(getattr(found, "name", found)))))
-    return f"{getattr(found, 'kind', '')} {name}".strip() if pattern == "*" else pattern.replace("*", name)
+def _format_object_name(pattern: str, resource: object) -> str:
+    name = "/".join(
+        filter(None, (getattr(resource, "namespace", ""), str(getattr(resource, "name", resource))))
+    )
+    return f"{getattr(resource, 'kind', '')} {name}".strip() if pattern == "*" else pattern.replace("*", name)
 
 
 def _breadth(pattern: str) -> int:
-    place = pattern.partition("[")[0]
-    return ANY_SCENARIO if place == "*" else CHAPTER if place.endswith("*") else int("/" in place)
+    selector = pattern.partition("[")[0]
+    return ANY_SCENARIO if selector == "*" else CHAPTER if selector.endswith("*") else int("/" in selector)
 
 
 Table = tuple[KnownIssue, ...]

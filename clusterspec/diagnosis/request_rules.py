@@ -94,7 +94,8 @@ ERROR_ANSWER = Rule(
 LOGIN_REFUSED = Rule(
     "LoginRefused",
     summary="An application or the identity provider shows an error during login.",
-    remediation="Look up the error in the log of the component that showed it: application, proxy or identity provider.",
+    remediation="Look up the error in the log of the component that showed it: application, proxy or identity "
+    "provider.",
     failing='The application shows "invalid_scope".',
     harmless="The scenario expects the login to be refused.",
     shallow=True,

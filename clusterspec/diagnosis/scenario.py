@@ -31,11 +31,13 @@ class Name:
         "identity/single_sign_on[Gitea]" matches the given row throughout a feature.
         "*" matches every scenario.
         """
-        place, bracket, row = pattern.partition("[")
-        named = place in {"*", self.id} or ("/" in place and _like(self.feature, place))
-        return named and (not bracket or _like(self.row, row.removesuffix("]")))
+        selector, bracket, row = pattern.partition("[")
+        is_selected = selector in {"*", self.id} or (
+            "/" in selector and _matches_glob(self.feature, selector)
+        )
+        return is_selected and (not bracket or _matches_glob(self.row, row.removesuffix("]")))
 
 
-def _like(text: str, pattern: str) -> bool:
+def _matches_glob(text: str, pattern: str) -> bool:
     literal = pattern.replace("[", "[[]").replace("?", "[?]")
     return fnmatch.fnmatchcase(text, literal)

@@ -46,50 +46,58 @@ class Signature:
     def fits(self, cause: Finding) -> bool:
         """Return whether the cause, or an object that fails because of it, matches this signature."""
         if self.down:
-            return any(link.ready == 0 and self._is_about(link.subject) for link in cause.path)
+            return any(link.ready == 0 and self._matches_object(link.subject) for link in cause.path)
         if self.says:
-            return self._is_about(cause.object) and any(words in cause.message for words in self.says)
-        itself = self._is_about(cause.object) and self._has(cause.rule, cause.reason)
-        return itself or any(map(self._fits_link, cause.path))
+            return self._matches_object(cause.object) and any(
+                fragment in cause.message for fragment in self.says
+            )
+        matches_directly = self._matches_object(cause.object) and self._matches_reason(
+            cause.rule, cause.reason
+        )
+        return matches_directly or any(map(self._matches_link, cause.path))
 
-    def _fits_link(self, link: Link) -> bool:
+    def _matches_link(self, link: Link) -> bool:
         # Skip workloads on the path, which only show symptoms: a crash due to a missing Secret is a Secret issue.
-        return link.ready is None and self._is_about(link.subject) and self._has(None, link.note)
+        return (
+            link.ready is None
+            and self._matches_object(link.subject)
+            and self._matches_reason(None, link.note)
+        )
 
-    def _is_about(self, ref: Ref) -> bool:
+    def _matches_object(self, ref: Ref) -> bool:
         return (
             (not self.kinds or ref.kind in self.kinds)
             and self.namespace in {"", ref.namespace}
             and (not self.names or any(fnmatchcase(ref.name, name) for name in self.names))
         )
 
-    def _has(self, rule: Rule | None, reason: str) -> bool:
+    def _matches_reason(self, rule: Rule | None, reason: str) -> bool:
         if not (self.rules or self.own_reasons) or reason in self.own_reasons:
             return True
         # A link has a reason but no rule, and a controller's reason may equal a rule name.
         return rule in self.rules or rule_of(reason) in self.rules
 
 
-def _down(slug: str, *names: str) -> Signature:
+def _match_workload_down(slug: str, *names: str) -> Signature:
     return Signature(slug, WORKLOADS, names=names, down=True)
 
 
 SIGNATURES = (
-    _down("coredns-down", "coredns", "kube-dns"),
-    _down("announcement-stopped", "speaker", "metallb-speaker"),
-    _down("metrics-api-down", "metrics-server"),
-    _down(
+    _match_workload_down("coredns-down", "coredns", "kube-dns"),
+    _match_workload_down("announcement-stopped", "speaker", "metallb-speaker"),
+    _match_workload_down("metrics-api-down", "metrics-server"),
+    _match_workload_down(
         "flux-down", "source-controller", "kustomize-controller", "helm-controller", "notification-controller"
     ),
-    _down("external-secrets-down", "external-secrets"),
-    _down("rotation-restarter-down", "*reloader"),
-    _down("sealed-secrets-down", "sealed-secrets", "sealed-secrets-controller"),
-    _down("external-dns-down", "external-dns"),
-    _down("primary-down", "powerdns"),
-    _down("ingress-down", "*ingress-nginx-controller", "traefik"),
-    _down("provisioner-down", "*provisioner", "*csi*controller"),
-    _down("registry-down", "registry", "harbor-*"),
-    _down("authentik-503", "keycloak", "authentik*"),
+    _match_workload_down("external-secrets-down", "external-secrets"),
+    _match_workload_down("rotation-restarter-down", "*reloader"),
+    _match_workload_down("sealed-secrets-down", "sealed-secrets", "sealed-secrets-controller"),
+    _match_workload_down("external-dns-down", "external-dns"),
+    _match_workload_down("primary-down", "powerdns"),
+    _match_workload_down("ingress-down", "*ingress-nginx-controller", "traefik"),
+    _match_workload_down("provisioner-down", "*provisioner", "*csi*controller"),
+    _match_workload_down("registry-down", "registry", "harbor-*"),
+    _match_workload_down("authentik-503", "keycloak", "authentik*"),
     Signature("gitea-crashloop-10h", ("Secret",), namespace="gitea", rules=_MISSING),
     # ssh: handshake failed: knownhosts: key mismatch
     Signature("git-host-key-changed", ("GitRepository",), says=("knownhosts: key", "host key mismatch")),

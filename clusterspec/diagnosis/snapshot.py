@@ -39,8 +39,8 @@ API_SECONDS = 10.0
 """Time limit of one request to the API, in seconds; on a busy machine long lists need more than ``QUICK``."""
 ON_NODE = 12.0
 """Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
-_AT_ONCE = 24
-_LATE = "it took more than"
+_WORKER_COUNT = 24
+_TIMEOUT_PREFIX = "it took more than"
 _LISTED_WHOLE = ("daemonsets", "deployments", "ingresses", "nodes", "pods", "statefulsets")
 """Kinds that at least one category lists in full. Other requests for them are served from that cached list."""
 _PLACE_BY_FIELD = {
@@ -86,28 +86,28 @@ class Once:
     def __call__(self, key: Hashable, ask: Callable[[], T]) -> T:
         """Return the result, or raise the exception, of the first call with this key."""
         with self._lock:
-            answer = self._answers.get(key)
-            first = answer is None
-            if answer is None:
-                answer = self._answers[key] = Future()
-        if first:
+            future = self._answers.get(key)
+            is_first_call = future is None
+            if future is None:
+                future = self._answers[key] = Future()
+        if is_first_call:
             try:
-                answer.set_result(ask())
+                future.set_result(ask())
             except Exception as error:  # noqa: BLE001 - raised again for every caller
-                answer.set_exception(error)
-        return cast("T", answer.result())
+                future.set_exception(error)
+        return cast("T", future.result())
 
 
 class _CachingApi(Api):
     """An API client for one snapshot. It lists each kind once and sends every other GET request once."""
 
-    def __init__(self, *given: Any, **named: Any) -> None:
-        super().__init__(*given, **named)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self._once, self._cache = Once(), ListCache(only=_LISTED_WHOLE)
 
-    def request(self, method: str, path: str, *, what: str, **more: Any) -> Any:
-        send = partial(super().request, method, path, what=what, **more)
-        return self._once((path, str(more)), send) if method == "GET" else send()
+    def request(self, method: str, path: str, *, what: str, **options: Any) -> Any:
+        send = partial(super().request, method, path, what=what, **options)
+        return self._once((path, str(options)), send) if method == "GET" else send()
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,12 +137,14 @@ class Context:
 
     def workloads(self, *services: str) -> tuple[Workload, ...]:
         """Return the workloads in the namespaces of these services. Raises KeyError if the inventory lacks one."""
-        spaces = {self.inventory.services[each].namespace for each in services}
-        return tuple(each for each in self.ask(kubernetes.workloads) if each.namespace in spaces)
+        namespaces = {self.inventory.services[service].namespace for service in services}
+        return tuple(
+            workload for workload in self.ask(kubernetes.workloads) if workload.namespace in namespaces
+        )
 
     def workloads_called(self, *names: str) -> tuple[Workload, ...]:
         """Return the workloads with one of these names, in all namespaces."""
-        return tuple(each for each in self.ask(kubernetes.workloads) if each.name in names)
+        return tuple(workload for workload in self.ask(kubernetes.workloads) if workload.name in names)
 
     def stranger(self) -> Vantage:
         """Return the real internet vantage point. Raises LeftOut if the inventory has only a substitute."""
@@ -151,13 +153,13 @@ class Context:
 
     def api(self) -> Api:
         """Return the API at its VIP, or else on the first control-plane node that answers."""
-        return self.once(Context.api, self._api)
+        return self.once(Context.api, self._connect_api)
 
-    def _api(self) -> Api:
+    def _connect_api(self) -> Api:
         workstation = self.vantages["workstation"]
-        for place in (None, *(str(each.address) for each in self.inventory.controlplanes)):
-            if kubernetes.api_health(workstation, self.kubeconfig, place, timeout=QUICK).answering:
-                return _CachingApi(self.kubeconfig, workstation, address=place, timeout=API_SECONDS)
+        for address in (None, *(str(node.address) for node in self.inventory.controlplanes)):
+            if kubernetes.api_health(workstation, self.kubeconfig, address, timeout=QUICK).answering:
+                return _CachingApi(self.kubeconfig, workstation, address=address, timeout=API_SECONDS)
         return _CachingApi(self.kubeconfig, workstation, timeout=QUICK)
 
 
@@ -167,48 +169,52 @@ Collector = Callable[[Context], object]
 @cache
 def places() -> Mapping[str, Any]:
     """Return the modules that define snapshot collectors, keyed by category name."""
-    found = (
-        (each.name, importlib.import_module(f"{chapters.__name__}.{each.name}"))
-        for each in pkgutil.iter_modules(chapters.__path__)
+    modules = (
+        (module_info.name, importlib.import_module(f"{chapters.__name__}.{module_info.name}"))
+        for module_info in pkgutil.iter_modules(chapters.__path__)
     )
-    return {name: module for name, module in found if hasattr(module, "COLLECTORS")}
+    return {name: module for name, module in modules if hasattr(module, "COLLECTORS")}
 
 
 def snapshots(context: Context) -> Mapping[str, Any]:
     """Collect the snapshot of every category within ``SECONDS``. Never raises."""
     return _snapshots(
-        context, {name: (each.Observations, each.COLLECTORS) for name, each in places().items()}
+        context, {name: (module.Observations, module.COLLECTORS) for name, module in places().items()}
     )
 
 
 def _snapshots(
-    context: Context, wanted: Mapping[str, tuple[type[Any], Mapping[str, Collector]]], within: float = SECONDS
+    context: Context,
+    categories: Mapping[str, tuple[type[Any], Mapping[str, Collector]]],
+    within: float = SECONDS,
 ) -> Mapping[str, Any]:
-    late = Unavailable(f"{_LATE} {within:g} s")
-    values = {(chapter, name): late for chapter, (_, collectors) in wanted.items() for name in collectors}
-    found: dict[tuple[str, str], object] = {**values}
-    asked: queue.SimpleQueue[tuple[tuple[str, str], Collector]] = queue.SimpleQueue()
-    for chapter, name in values:
-        asked.put(((chapter, name), wanted[chapter][1][name]))
+    timed_out = Unavailable(f"{_TIMEOUT_PREFIX} {within:g} s")
+    defaults = {
+        (chapter, name): timed_out for chapter, (_, collectors) in categories.items() for name in collectors
+    }
+    collected: dict[tuple[str, str], object] = {**defaults}
+    pending: queue.SimpleQueue[tuple[tuple[str, str], Collector]] = queue.SimpleQueue()
+    for chapter, name in defaults:
+        pending.put(((chapter, name), categories[chapter][1][name]))
 
     def work() -> None:
         with contextlib.suppress(queue.Empty):
             while True:
-                place, collector = asked.get_nowait()
-                found[place] = tried(partial(_collect_field, place, collector, context))
+                key, collector = pending.get_nowait()
+                collected[key] = tried(partial(_collect_field, key, collector, context))
 
     # Daemon threads, because one that hangs must not keep the process alive.
-    workers = [threading.Thread(target=work, name="snapshot", daemon=True) for _ in range(_AT_ONCE)]
+    workers = [threading.Thread(target=work, name="snapshot", daemon=True) for _ in range(_WORKER_COUNT)]
     for worker in workers:
         worker.start()
     deadline = deadlines.Deadline(within)
     for worker in workers:
         while worker.is_alive() and deadline.remaining:
             worker.join(deadline.remaining)
-    now = dict(found)
+    at_deadline = dict(collected)
     return {
-        chapter: kind(**{name: now[chapter, name] for name in collectors})
-        for chapter, (kind, collectors) in wanted.items()
+        chapter: kind(**{name: at_deadline[chapter, name] for name in collectors})
+        for chapter, (kind, collectors) in categories.items()
     }
 
 
@@ -221,14 +227,16 @@ def _collect_field(key: tuple[str, str], collector: Collector, context: Context)
 
 def ran_out_of_time(snapshot: Any) -> bool:
     """Return whether the overall time limit expired before all fields of this snapshot were collected."""
-    values = (getattr(snapshot, each.name) for each in dataclasses.fields(snapshot))
-    return any(isinstance(each, Unavailable) and each.because.startswith(_LATE) for each in values)
+    values = (getattr(snapshot, snapshot_field.name) for snapshot_field in dataclasses.fields(snapshot))
+    return any(
+        isinstance(value, Unavailable) and value.because.startswith(_TIMEOUT_PREFIX) for value in values
+    )
 
 
-def tried(ask: Callable[[], T]) -> T | Unavailable:
+def tried(probe: Callable[[], T]) -> T | Unavailable:
     """Return the observation; an exception becomes `Unavailable`."""
     try:
-        return ask()
+        return probe()
     except Exception as error:  # noqa: BLE001 - recorded as unavailable
         return Unavailable(f"{type(error).__name__}: {error}")
 
@@ -237,16 +245,16 @@ def described(snapshot: Any) -> str:
     """Return a snapshot as text, with one value per line below each field."""
     return "\n".join(
         line
-        for each in dataclasses.fields(snapshot)
-        for line in _lines(each.name, getattr(snapshot, each.name))
+        for snapshot_field in dataclasses.fields(snapshot)
+        for line in _format_field(snapshot_field.name, getattr(snapshot, snapshot_field.name))
     )
 
 
-def _lines(name: str, value: object) -> Iterator[str]:
+def _format_field(name: str, value: object) -> Iterator[str]:
     yield f"== {name.replace('_', ' ')}"
     if isinstance(value, Mapping):
         pairs = cast("Mapping[object, object]", value).items()
-        yield from (f"{key}: {describe(one)}" for key, one in pairs)
+        yield from (f"{key}: {describe(entry)}" for key, entry in pairs)
     elif isinstance(value, tuple | frozenset):
         yield from map(str, cast("frozenset[object]", value))
     else:

@@ -20,7 +20,7 @@ from clusterspec.reports.model import Cause
 
 
 @cache
-def _rows() -> tuple[Mapping[str, str], ...]:
+def _read_rows() -> tuple[Mapping[str, str], ...]:
     lines = Path(__file__).with_suffix(".tsv").read_text(encoding="utf-8").splitlines()
     rows = csv.DictReader(lines, delimiter="\t", quoting=csv.QUOTE_NONE)
     return tuple({key: "" if value == "-" else value for key, value in row.items()} for row in rows)
@@ -28,10 +28,10 @@ def _rows() -> tuple[Mapping[str, str], ...]:
 
 def issues() -> tuple[KnownIssue, ...]:
     """Return the rows as known issues."""
-    return tuple(map(_issue, _rows()))
+    return tuple(map(_parse_issue, _read_rows()))
 
 
-def _issue(row: Mapping[str, str]) -> KnownIssue:
+def _parse_issue(row: Mapping[str, str]) -> KnownIssue:
     return KnownIssue(
         *(row[column] for column in ("slug", "symptom", "cause", "remediation")),
         matches={"": never, "*": contradicted}.get(row["rule"]) or contradicted_in(row["rule"]),

@@ -57,7 +57,8 @@ PRIVATE_AUTHORITY = Rule(
 SERVED_CERTIFICATE_ENDING = Rule(
     "ServedCertificateEnding",
     summary="The certificate that a host presents expires within ten days, and no renewal is scheduled before then.",
-    remediation="Renew the certificate. If its Secret already has a newer one, find out why the proxy has not loaded it.",
+    remediation="Renew the certificate. If its Secret already has a newer one, find out why the proxy has not "
+    "loaded it.",
     failing="The proxy still presents the certificate that was replaced three weeks ago.",
     harmless="The certificate has a six-day lifetime, and cert-manager will renew it in two days.",
     shallow=True,
@@ -68,7 +69,8 @@ ENCODED_PATH_REFUSED = Rule(
         "The proxy rejects a percent-encoded path that the application accepts. "
         "This is a warning if the proxy redirects, or if the pod could not be queried and `%23` is accepted."
     ),
-    remediation="Allow the encoded character in the proxy: `encodedCharacters` in Traefik, `escapedSlashesAction` in Envoy Gateway.",
+    remediation="Allow the encoded character in the proxy: `encodedCharacters` in Traefik, `escapedSlashesAction` "
+    "in Envoy Gateway.",
     failing="The proxy returns 400 for `%23`, so Matrix room aliases cannot be resolved.",
     harmless="The application itself returns 400 for `%2F`.",
 )
@@ -92,7 +94,8 @@ WEBSOCKET_REFUSED = Rule(
 LOGIN_NOT_ASKED = Rule(
     "LoginNotAsked",
     summary="A policy, middleware or annotation requires a login for a path, but anonymous requests are served.",
-    remediation="Check that the proxy applies the authentication setting, and that the authentication server rejects requests without a session.",
+    remediation="Check that the proxy applies the authentication setting, and that the authentication server "
+    "rejects requests without a session.",
     failing="`auth-url` points to a page that always returns 200.",
     harmless="Unauthenticated users are redirected to the identity provider.",
 )

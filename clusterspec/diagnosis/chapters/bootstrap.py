@@ -17,9 +17,9 @@ class Observations:
     needs: Needs | Unavailable
 
 
-def _needs(context: Context) -> Needs:
-    places = {name: each.namespace for name, each in context.inventory.services.items()}
-    return dependencies.needs(context.api(), places)
+def _collect_dependencies(context: Context) -> Needs:
+    namespaces = {name: service.namespace for name, service in context.inventory.services.items()}
+    return dependencies.needs(context.api(), namespaces)
 
 
-COLLECTORS: Mapping[str, Collector] = {"needs": _needs}
+COLLECTORS: Mapping[str, Collector] = {"needs": _collect_dependencies}

@@ -16,12 +16,12 @@ from clusterspec.diagnosis.known_issue import (
 from clusterspec.diagnosis.snapshot import value_or
 
 
-def _circle(evidence: Evidence) -> list[str]:
+def _find_dependency_cycle(evidence: Evidence) -> list[str]:
     """Return the objects to report for a dependency cycle, preferring Flux Kustomizations."""
-    built, flux = evidence.snapshot(Observations), evidence.snapshot(gitops.Observations)
-    needs = value_or(built.needs, None) if built else None
-    of_flux = [f"Kustomization {each}" for each in gitops.cycle(flux)] if flux else []
-    return [*dict.fromkeys(of_flux or (needs.cycle[:1] if needs else ()))]
+    bootstrap, flux = evidence.snapshot(Observations), evidence.snapshot(gitops.Observations)
+    needs = value_or(bootstrap.needs, None) if bootstrap else None
+    flux_cycle = [f"Kustomization {name}" for name in gitops.cycle(flux)] if flux else []
+    return [*dict.fromkeys(flux_cycle or (needs.cycle[:1] if needs else ()))]
 
 
 KNOWN_ISSUES = of(
@@ -32,7 +32,7 @@ KNOWN_ISSUES = of(
         cause="The object is part of a dependency cycle, so nothing in the cycle can start first.",
         remediation=issue_rules.KUSTOMIZATION_CYCLE.remediation,
         matches=contradicted_in("cycle"),
-        finds=_circle,
+        finds=_find_dependency_cycle,
         is_structural=True,
         about=("bootstrap/order", "units-start-after-their-needs", "decision-dependencies-acyclic"),
         reproduce="clusterspec lab run --profile conformance --fault needs_itself",

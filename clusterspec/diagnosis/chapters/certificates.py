@@ -45,13 +45,17 @@ class Website:
     @property
     def authorities(self) -> frozenset[str]:
         """The ACME environments whose root CAs verify the website's certificate chain."""
-        found = {name: one for name, one in self.shown.items() if isinstance(one, Handshake)}
-        return frozenset(name for name, one in found.items() if one.verified)
+        handshakes = {
+            name: handshake for name, handshake in self.shown.items() if isinstance(handshake, Handshake)
+        }
+        return frozenset(name for name, handshake in handshakes.items() if handshake.verified)
 
     @property
     def own(self) -> Handshake | None:
         """A handshake at the ingress VIP, verified or not; None without one."""
-        return next((one for one in self.shown.values() if isinstance(one, Handshake)), None)
+        return next(
+            (handshake for handshake in self.shown.values() if isinstance(handshake, Handshake)), None
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,41 +69,41 @@ class Observations:
     issuance: tuple[IssuanceStep, ...] | Unavailable
 
 
-def _acme(context: Context) -> Acme:
+def _require_acme(context: Context) -> Acme:
     if context.inventory.acme is None:
         raise LookupError("the inventory has no [acme]")
     return context.inventory.acme
 
 
-def _plan(context: Context) -> Plan:
-    acme = _acme(context)
+def _read_plan(context: Context) -> Plan:
+    acme = _require_acme(context)
     return Plan(acme.environment, acme.chosen.directory)
 
 
-def _websites(context: Context) -> Mapping[str, Website]:
-    hosts = sorted({host for each in context.ask(ingresses.ingresses) for host in each.tls})
+def _probe_websites(context: Context) -> Mapping[str, Website]:
+    hosts = sorted({host for ingress in context.ask(ingresses.ingresses) for host in ingress.tls})
     with ThreadPoolExecutor(max_workers=_PARALLEL) as pool:
-        return dict(zip(hosts, pool.map(partial(_website, context), hosts), strict=True))
+        return dict(zip(hosts, pool.map(partial(_probe_website, context), hosts), strict=True))
 
 
-def _website(context: Context, host: str) -> Website:
-    acme, vip = _acme(context), str(context.inventory.vips.ingress)
-    public = str(context.inventory.vantages["vps"].address)
-    inside, outside = context.vantages["workstation"], context.vantages["internet"]
+def _probe_website(context: Context, host: str) -> Website:
+    acme, vip = _require_acme(context), str(context.inventory.vips.ingress)
+    vps_address = str(context.inventory.vantages["vps"].address)
+    workstation, internet = context.vantages["workstation"], context.vantages["internet"]
     environments = {"production": acme.production, "staging": acme.staging}
     return Website(
         shown={
-            name: tls.handshake(inside, vip, _HTTPS, host, each.roots, timeout=QUICK)
-            for name, each in environments.items()
+            name: tls.handshake(workstation, vip, _HTTPS, host, environment.roots, timeout=QUICK)
+            for name, environment in environments.items()
         },
-        at_vps=tls.handshake(outside, public, _HTTPS, host, timeout=QUICK),
+        at_vps=tls.handshake(internet, vps_address, _HTTPS, host, timeout=QUICK),
         at=datetime.now(tz=UTC),
     )
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _plan,
-    "websites": _websites,
+    "plan": _read_plan,
+    "websites": _probe_websites,
     "issuers": lambda context: context.ask(cert_manager.issuers),
     "certificates": lambda context: context.ask(cert_manager.certificate_resources),
     "issuance": lambda context: context.ask(cert_manager.issuance_steps),

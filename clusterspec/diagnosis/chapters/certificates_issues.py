@@ -17,16 +17,16 @@ from clusterspec.diagnosis.known_issue import (
 from clusterspec.diagnosis.snapshot import value_or
 
 
-def _expired(snapshot: Observations) -> list[str]:
+def _find_expired_hosts(snapshot: Observations) -> list[str]:
     """Return the hosts that present an expired certificate."""
     sites = value_or(snapshot.websites, {}).items()
-    return [host for host, each in sites if each.own is not None and each.own.not_after < each.at]
+    return [host for host, site in sites if site.own is not None and site.own.not_after < site.at]
 
 
-def _by_http(snapshot: Observations) -> list[str]:
+def _find_http01_issuers(snapshot: Observations) -> list[str]:
     """Return the issuers that have an HTTP-01 solver."""
     issuers = value_or(snapshot.issuers, ())
-    return [each.name for each in issuers for solver in each.solvers if "HTTP-01" in solver.challenges]
+    return [issuer.name for issuer in issuers for solver in issuer.solvers if "HTTP-01" in solver.challenges]
 
 
 class _CertificateOf(NamedTuple):
@@ -38,7 +38,7 @@ class _CertificateOf(NamedTuple):
         return f"Certificate of {self.hosts[0]}"
 
 
-def _mixed(snapshot: Observations) -> list[str | _CertificateOf]:
+def _find_wrong_environment_issuers(snapshot: Observations) -> list[str | _CertificateOf]:
     """Return the issuers whose served certificates come from the wrong ACME environment.
 
     If there are none, and no issuer uses the expected directory URL, return all ACME issuers.
@@ -47,12 +47,12 @@ def _mixed(snapshot: Observations) -> list[str | _CertificateOf]:
     if plan is None:
         return []
     sites = value_or(snapshot.websites, {}).items()
-    if hosts := [host for host, each in sites if each.authorities - {plan.environment}]:
+    if hosts := [host for host, site in sites if site.authorities - {plan.environment}]:
         certificates = value_or(snapshot.certificates, ())
         return [issuer_of(host, certificates) or _CertificateOf((host,)) for host in hosts]
-    acme = [each for each in value_or(snapshot.issuers, ()) if each.directory]
-    planned = any(each.directory == plan.directory for each in acme)
-    return [] if planned else [issuer_called(each.namespace, each.name) for each in acme]
+    acme = [issuer for issuer in value_or(snapshot.issuers, ()) if issuer.directory]
+    has_expected_directory = any(issuer.directory == plan.directory for issuer in acme)
+    return [] if has_expected_directory else [issuer_called(issuer.namespace, issuer.name) for issuer in acme]
 
 
 KNOWN_ISSUES = of(
@@ -74,7 +74,7 @@ KNOWN_ISSUES = of(
         observation="The website presents an expired certificate.",
         cause="The website has no Certificate resource, cert-manager is down, or ACME challenges keep failing.",
         remediation="Check that cert-manager is running, and read the status of its Challenges.",
-        finds=within(Observations, _expired),
+        finds=within(Observations, _find_expired_hosts),
         object="Certificate of *",
         host="*",
         reproduce="clusterspec lab run --profile conformance --fault certificate_expired",
@@ -88,7 +88,7 @@ KNOWN_ISSUES = of(
         ),
         remediation="Use DNS-01 solvers only.",
         matches=contradicted,
-        finds=within(Observations, _by_http),
+        finds=within(Observations, _find_http01_issuers),
         object="ClusterIssuer *",
         about=("certificates/issuance", "decision-dns01-only"),
         reproduce="clusterspec lab run --profile conformance --fault proven_by_http",
@@ -103,7 +103,7 @@ KNOWN_ISSUES = of(
         cause="Certificates were not reissued after a switch between staging and production.",
         remediation="Keep a single setting for the ACME environment, then reissue the certificates with `cmctl renew`.",
         matches=contradicted,
-        finds=within(Observations, _mixed),
+        finds=within(Observations, _find_wrong_environment_issuers),
         object="*",
         about=("decision-one-acme-switch",),
         reproduce="clusterspec lab run --profile conformance --fault staging_in_production",

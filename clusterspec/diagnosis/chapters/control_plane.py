@@ -54,40 +54,42 @@ class Observations:
         return isinstance(self.vip, ApiHealth) and not self.vip.answering
 
 
-def _health(context: Context, place: str) -> ApiHealth:
+def _probe_api_health(context: Context, address: str) -> ApiHealth:
     return kubernetes.api_health(
-        context.vantages["workstation"], context.kubeconfig, place, timeout=QUICK
+        context.vantages["workstation"], context.kubeconfig, address, timeout=QUICK
     )  # fmt: skip
 
 
-def _each(context: Context, ask: Callable[[str], T]) -> Mapping[str, T]:
+def _probe_control_planes(context: Context, probe: Callable[[str], T]) -> Mapping[str, T]:
     """Call a probe concurrently with the address of each control-plane node."""
-    addresses = {each.name: str(each.address) for each in context.inventory.controlplanes}
-    return at_once(lambda name: ask(addresses[name]), addresses)
+    addresses = {node.name: str(node.address) for node in context.inventory.controlplanes}
+    return at_once(lambda name: probe(addresses[name]), addresses)
 
 
-def _anonymous(context: Context) -> Mapping[str, Response | NetworkFailure]:
+def _probe_anonymous_access(context: Context) -> Mapping[str, Response | NetworkFailure]:
     workstation = context.vantages["workstation"]
-    return _each(
+    return _probe_control_planes(
         context,
-        lambda place: anonymous.get(workstation, f"https://{place}:{API_PORT}/readyz", timeout=QUICK),
+        lambda address: anonymous.get(workstation, f"https://{address}:{API_PORT}/readyz", timeout=QUICK),
     )
 
 
-def _members(context: Context) -> Mapping[str, Connected | NetworkFailure]:
+def _probe_etcd_members(context: Context) -> Mapping[str, Connected | NetworkFailure]:
     workstation = context.vantages["workstation"]
-    return _each(context, lambda place: tcp.connect(workstation, place, ETCD_PORT, QUICK))
+    return _probe_control_planes(context, lambda address: tcp.connect(workstation, address, ETCD_PORT, QUICK))
 
 
-def _leaders(context: Context) -> Mapping[str, Leadership | None]:
+def _read_leaders(context: Context) -> Mapping[str, Leadership | None]:
     return {name: leadership.of(context.api(), name) for name in COMPONENTS}
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "vip": lambda context: _health(context, str(context.inventory.vips.api)),
-    "servers": lambda context: _each(context, lambda place: _health(context, place)),
-    "anonymous": _anonymous,
-    "members": _members,
-    "leaders": _leaders,
+    "vip": lambda context: _probe_api_health(context, str(context.inventory.vips.api)),
+    "servers": lambda context: _probe_control_planes(
+        context, lambda address: _probe_api_health(context, address)
+    ),
+    "anonymous": _probe_anonymous_access,
+    "members": _probe_etcd_members,
+    "leaders": _read_leaders,
     "workloads": lambda context: context.ask(kubernetes.workloads),
 }

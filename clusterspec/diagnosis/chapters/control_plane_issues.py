@@ -32,46 +32,48 @@ API_SERVER = "kube-apiserver"
 _ETCD = "etcd"
 _SCHEDULER = "kube-scheduler"
 _OK = 200
-_SOON = 30
+_EXPIRY_WARNING_DAYS = 30
 """A certificate is reported if it expires within this many days."""
 
 
-def _unheld(snapshot: Observations) -> bool:
+def _is_vip_unreachable(snapshot: Observations) -> bool:
     """Return whether the API responds on a control-plane node, but not at its VIP."""
-    return snapshot.silent and any(each.answering for each in value_or(snapshot.servers, {}).values())
+    return snapshot.silent and any(health.answering for health in value_or(snapshot.servers, {}).values())
 
 
-def _refusing(evidence: Evidence) -> dict[str, ServiceState]:
+def _find_refusing_servers(evidence: Evidence) -> dict[str, ServiceState]:
     """Return the state of the API server's service on each node where it refuses connections."""
     snapshot, machines = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
     if snapshot is None or machines is None:
         return {}
-    refuse = (
-        name for name, each in value_or(snapshot.servers, {}).items() if isinstance(each.outcome, Refused)
+    refusing_nodes = (
+        name for name, health in value_or(snapshot.servers, {}).items() if isinstance(health.outcome, Refused)
     )
-    return {name: each.state for name in refuse if (each := machines.program(name, API_SERVER))}
+    return {name: service.state for name in refusing_nodes if (service := machines.program(name, API_SERVER))}
 
 
-def _server_down(evidence: Evidence) -> list[str]:
+def _find_stopped_servers(evidence: Evidence) -> list[str]:
     """Return the nodes whose API server is stopped while the API still responds at its VIP."""
     snapshot = evidence.snapshot(Observations)
-    down = [name for name, each in _refusing(evidence).items() if each is not ServiceState.RUNNING]
+    down = [
+        name for name, state in _find_refusing_servers(evidence).items() if state is not ServiceState.RUNNING
+    ]
     return down if snapshot and snapshot.answers else []
 
 
-def _bound_elsewhere(evidence: Evidence) -> list[str]:
+def _find_servers_without_ipv4(evidence: Evidence) -> list[str]:
     """Return the nodes whose API server is running but refuses IPv4 connections."""
-    return [name for name, each in _refusing(evidence).items() if each is ServiceState.RUNNING]
+    return [name for name, state in _find_refusing_servers(evidence).items() if state is ServiceState.RUNNING]
 
 
-def _unreached_members(snapshot: Observations) -> list[str]:
+def _find_unreachable_members(snapshot: Observations) -> list[str]:
     """Return the etcd members that the workstation cannot reach. They may be firewalled or bound to loopback."""
     return [
         name for name, outcome in value_or(snapshot.members, {}).items() if not isinstance(outcome, Connected)
     ]
 
 
-def _reaches_a_member(snapshot: Observations) -> bool:
+def _can_reach_any_member(snapshot: Observations) -> bool:
     """Return whether any etcd member is reachable. If none is, a closed port is no evidence of a failure."""
     return any(isinstance(outcome, Connected) for outcome in value_or(snapshot.members, {}).values())
 
@@ -92,44 +94,46 @@ def _stopped_members(evidence: Evidence) -> set[str]:
 def _lost_members(evidence: Evidence, snapshot: Observations) -> list[str]:
     """Return the unreachable etcd members, excluding members that are known to be running."""
     states = _etcd_states(evidence)
-    return [name for name in _unreached_members(snapshot) if states.get(name) is not ServiceState.RUNNING]
+    return [
+        name for name in _find_unreachable_members(snapshot) if states.get(name) is not ServiceState.RUNNING
+    ]
 
 
-def _api_answers(snapshot: Observations) -> list[ApiHealth]:
+def _list_api_health(snapshot: Observations) -> list[ApiHealth]:
     answers = (snapshot.vip, *value_or(snapshot.servers, {}).values())
     return [answer for answer in answers if isinstance(answer, ApiHealth)]
 
 
 def _api_reports_etcd_failed(snapshot: Observations) -> bool:
     """/readyz lists its checks when one fails: "[+]log ok [-]etcd failed: reason withheld"."""
-    outcomes = [answer.outcome for answer in _api_answers(snapshot)]
+    outcomes = [answer.outcome for answer in _list_api_health(snapshot)]
     return any(isinstance(outcome, HttpStatus) and "[-]etcd" in outcome.text for outcome in outcomes)
 
 
-def _member_down(evidence: Evidence) -> list[str]:
+def _find_single_lost_member(evidence: Evidence) -> list[str]:
     """Return the only unreachable etcd member, provided that its node is Ready and the API responds at its VIP."""
     snapshot, machines = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
-    if snapshot is None or machines is None or not snapshot.answers or not _reaches_a_member(snapshot):
+    if snapshot is None or machines is None or not snapshot.answers or not _can_reach_any_member(snapshot):
         return []
     ready = {node.name for node in value_or(machines.nodes, ()) if nodes.ready(node) == nodes.READY}
     lost = _lost_members(evidence, snapshot)
     return lost if len(lost) == 1 and lost[0] in ready else []
 
 
-def _quorum_lost(evidence: Evidence) -> list[str]:
+def _find_members_breaking_quorum(evidence: Evidence) -> list[str]:
     """Return the unreachable etcd members, if they are at least half of all members and no API server is ready."""
     snapshot = evidence.snapshot(Observations)
     # A server is ready only while its own check of etcd passes, which needs the quorum.
-    if snapshot is None or any(answer.answering for answer in _api_answers(snapshot)):
+    if snapshot is None or any(answer.answering for answer in _list_api_health(snapshot)):
         return []
     points_at_etcd = (
-        _api_reports_etcd_failed(snapshot) or _reaches_a_member(snapshot) or _stopped_members(evidence)
+        _api_reports_etcd_failed(snapshot) or _can_reach_any_member(snapshot) or _stopped_members(evidence)
     )
     lost = _lost_members(evidence, snapshot)
     return lost if points_at_etcd and 2 * len(lost) >= len(value_or(snapshot.members, {})) else []
 
 
-def _members_are_dead(evidence: Evidence) -> bool:
+def _are_members_confirmed_down(evidence: Evidence) -> bool:
     """Return whether the unreachable etcd members are confirmed to be down.
 
     Either their nodes report the service as stopped, or the API's etcd check fails while other members are reachable.
@@ -138,31 +142,31 @@ def _members_are_dead(evidence: Evidence) -> bool:
     if snapshot is None:
         return False
     stopped = _stopped_members(evidence).issuperset(_lost_members(evidence, snapshot))
-    return stopped or (_api_reports_etcd_failed(snapshot) and _reaches_a_member(snapshot))
+    return stopped or (_api_reports_etcd_failed(snapshot) and _can_reach_any_member(snapshot))
 
 
-def _count_members(evidence: Evidence) -> str:
+def _describe_lost_members(evidence: Evidence) -> str:
     snapshot = evidence.snapshot(Observations)
     lost = len(_lost_members(evidence, snapshot)) if snapshot else 0
     members = len(value_or(snapshot.members, {})) if snapshot else 0
-    state = "down" if _members_are_dead(evidence) else "not reachable from the workstation"
+    state = "down" if _are_members_confirmed_down(evidence) else "not reachable from the workstation"
     if members == 1:
         return f"The only member of etcd is {state}."
     return f"{lost} of {members} members of etcd {'is' if lost == 1 else 'are'} {state}."
 
 
-def _nowhere(program: str) -> Callable[[nodes.Observations], bool]:
+def _match_stopped_everywhere(program: str) -> Callable[[nodes.Observations], bool]:
     """Return a predicate that is true if the service exists on some nodes but is not running on any."""
 
     def matches(snapshot: nodes.Observations) -> bool:
-        found = (snapshot.program(name, program) for name in value_or(snapshot.programs, {}))
-        states = {each.state for each in found if each is not None}
+        services = (snapshot.program(name, program) for name in value_or(snapshot.programs, {}))
+        states = {service.state for service in services if service is not None}
         return bool(states) and ServiceState.RUNNING not in states
 
     return matches
 
 
-def _nobody_schedules(evidence: Evidence) -> bool:
+def _is_scheduler_leaderless(evidence: Evidence) -> bool:
     """Return whether the scheduler lease has no holder while a pod is unscheduled.
 
     The lease alone is not enough evidence, because it is briefly unheld during a leader change.
@@ -172,21 +176,27 @@ def _nobody_schedules(evidence: Evidence) -> bool:
     return lease is not None and not lease.holder and any(not pod.node for pod in evidence.facts(Pod))
 
 
-def _open(snapshot: Observations) -> list[str]:
+def _find_anonymous_servers(snapshot: Observations) -> list[str]:
     """Return the API servers that respond to an unauthenticated request with a status other than 401."""
     answers = value_or(snapshot.anonymous, {}).items()
-    return [name for name, each in answers if isinstance(each, Response) and each.status != UNAUTHORIZED]
+    return [
+        name
+        for name, response in answers
+        if isinstance(response, Response) and response.status != UNAUTHORIZED
+    ]
 
 
-def _changes_others(evidence: Evidence) -> bool:
+def _can_kubelet_modify_other_nodes(evidence: Evidence) -> bool:
     """Return whether a kubelet was allowed to modify more than one node."""
-    allowed = (each for each in evidence.facts(Allowed) if each.identity and each.identity.is_node)
-    return len({each.path for each in allowed}) > 1
+    allowed = (
+        request for request in evidence.facts(Allowed) if request.identity and request.identity.is_node
+    )
+    return len({request.path for request in allowed}) > 1
 
 
-def _reads_secrets(evidence: Evidence) -> bool:
+def _can_any_account_read_secrets(evidence: Evidence) -> bool:
     """Return whether a ServiceAccount without permissions of its own was allowed to read Secrets."""
-    return any(each.identity and not each.identity.is_node for each in evidence.facts(Allowed))
+    return any(request.identity and not request.identity.is_node for request in evidence.facts(Allowed))
 
 
 KNOWN_ISSUES = of(
@@ -198,7 +208,7 @@ KNOWN_ISSUES = of(
         cause="No node holds the VIP, because keepalived or Talos is not running or its health check fails.",
         remediation=issue_rules.API_VIP_UNREACHABLE.remediation,
         inspection="On each control-plane node, see whether `ip address` lists {vips.api}.",
-        matches=on(Observations, _unheld),
+        matches=on(Observations, _is_vip_unreachable),
         object="VIP {vips.api}",
         about=("*",),
         underlies=True,
@@ -209,7 +219,7 @@ KNOWN_ISSUES = of(
         symptom="The API responds at its VIP, but not on one control-plane node.",
         cause="The API server on this node is not running and refuses connections.",
         remediation="Read the API server's log, and check its certificates and its connection to etcd.",
-        finds=_server_down,
+        finds=_find_stopped_servers,
         reproduce="clusterspec lab run --profile conformance --fault api_server_stopped",
     ),
     KnownIssue(
@@ -219,7 +229,7 @@ KNOWN_ISSUES = of(
         cause="The API server listens only on [::].",
         remediation="Check the API server's --bind-address; the platform expects 0.0.0.0.",
         matches=contradicted,
-        finds=_bound_elsewhere,
+        finds=_find_servers_without_ipv4,
         about=(
             "api-answers",
             "anonymous-request-refused[the API at its VIP, the cluster's secrets]",
@@ -237,11 +247,11 @@ KNOWN_ISSUES = of(
         inspection=(
             "On {name}, check that etcd is running and read its log. A firewall may just be blocking the workstation."
         ),
-        finds=_member_down,
+        finds=_find_single_lost_member,
         object="EtcdMember *",
         about=("nodes/high_availability",),
-        confirms=_members_are_dead,
-        describes=_count_members,
+        confirms=_are_members_confirmed_down,
+        describes=_describe_lost_members,
         reproduce="clusterspec lab run --profile conformance --fault etcd_member_stopped",
     ),
     KnownIssue(
@@ -252,12 +262,12 @@ KNOWN_ISSUES = of(
         inspection=(
             "On {name}, check that etcd is running and read its log. A firewall may just be blocking the workstation."
         ),
-        finds=_quorum_lost,
+        finds=_find_members_breaking_quorum,
         object="EtcdMember *",
         about=("*",),
         underlies=True,
-        confirms=_members_are_dead,
-        describes=_count_members,
+        confirms=_are_members_confirmed_down,
+        describes=_describe_lost_members,
         reproduce="clusterspec lab run --profile conformance --fault quorum_lost",
     ),
     KnownIssue(
@@ -265,7 +275,9 @@ KNOWN_ISSUES = of(
         symptom="New pods stay Pending without an event; running pods are not affected.",
         cause="No scheduler is running, or no scheduler holds the leader lease.",
         remediation="Start the schedulers, and check their connection to the API.",
-        matches=either(on(nodes.Observations, _nowhere(_SCHEDULER)), _nobody_schedules),
+        matches=either(
+            on(nodes.Observations, _match_stopped_everywhere(_SCHEDULER)), _is_scheduler_leaderless
+        ),
         object="Lease kube-system/kube-scheduler",
         about=("*",),
         reproduce="clusterspec lab run --profile conformance --fault schedulers_stopped",
@@ -275,7 +287,7 @@ KNOWN_ISSUES = of(
         symptom="New namespaces get no ServiceAccount, workloads get no pods, and failed nodes stay Ready.",
         cause="kube-controller-manager is not running on any node that reported its services.",
         remediation="Start the controller managers, and check their connection to the API.",
-        matches=on(nodes.Observations, _nowhere("kube-controller-manager")),
+        matches=on(nodes.Observations, _match_stopped_everywhere("kube-controller-manager")),
         object="Lease kube-system/kube-controller-manager",
         about=("*",),
         reproduce="clusterspec lab run --profile conformance --fault controller_managers_stopped",
@@ -286,7 +298,7 @@ KNOWN_ISSUES = of(
         observation="The API server did not reject an unauthenticated request with HTTP 401.",
         cause="Anonymous authentication is enabled.",
         remediation="Set --anonymous-auth=false on every control-plane node.",
-        finds=within(Observations, _open),
+        finds=within(Observations, _find_anonymous_servers),
         reproduce="clusterspec lab run --profile conformance --fault anonymous_access_allowed",
     ),
     KnownIssue(
@@ -295,7 +307,7 @@ KNOWN_ISSUES = of(
         observation="A kubelet's identity was allowed to modify more than one node.",
         cause="The NodeRestriction admission plugin is disabled.",
         remediation="Enable the NodeRestriction admission plugin on every API server.",
-        matches=_changes_others,
+        matches=_can_kubelet_modify_other_nodes,
         object="AdmissionPlugin NodeRestriction",
         reproduce="clusterspec lab run --profile conformance --fault node_restriction_off",
     ),
@@ -308,7 +320,7 @@ KNOWN_ISSUES = of(
             "Review the bindings to system:authenticated and system:serviceaccounts, and remove those that "
             "grant access to Secrets."
         ),
-        matches=_reads_secrets,
+        matches=_can_any_account_read_secrets,
         object="Permission list secrets",
         reproduce="clusterspec lab run --profile conformance --fault secrets_readable_by_all",
     ),
@@ -318,7 +330,9 @@ KNOWN_ISSUES = of(
         cause="The etcd member returned HTTP 200 to a client without a certificate.",
         remediation="Set --client-cert-auth and --trusted-ca-file for every member.",
         finds=lambda evidence: [
-            each.peer for each in evidence.facts(Response) if each.status == _OK and each.port == ETCD_PORT
+            response.peer
+            for response in evidence.facts(Response)
+            if response.status == _OK and response.port == ETCD_PORT
         ],
         object="EtcdMember *",
         reproduce="clusterspec lab run --profile conformance --fault etcd_open",
@@ -329,7 +343,7 @@ KNOWN_ISSUES = of(
         observation="The etcd member list contains a member that has never started.",
         cause="A node was replaced, or did not finish joining.",
         remediation="Start the member. If its node was permanently removed, run `etcdctl member remove`.",
-        finds=lambda evidence: [each.id for each in evidence.facts(Member) if not each.name],
+        finds=lambda evidence: [member.id for member in evidence.facts(Member) if not member.name],
         object="EtcdMember *",
         reproduce="clusterspec lab run --profile conformance --fault etcd_member_missing",
     ),
@@ -339,7 +353,9 @@ KNOWN_ISSUES = of(
         cause="The etcd member reports the NOSPACE alarm: the database has reached its quota.",
         remediation=issue_rules.ETCD_NO_SPACE.remediation,
         inspection="Run `etcdctl alarm list` and `etcdctl endpoint status` on a control-plane node.",
-        finds=lambda evidence: [each.member for each in evidence.facts(Status) if "NOSPACE" in each.alarms],
+        finds=lambda evidence: [
+            status.member for status in evidence.facts(Status) if "NOSPACE" in status.alarms
+        ],
         object="EtcdMember *",
         reproduce="clusterspec lab run --profile conformance --fault etcd_space_exceeded",
     ),
@@ -349,7 +365,7 @@ KNOWN_ISSUES = of(
         cause="The bootstrap token has no expiration.",
         remediation="Delete the token's Secret in kube-system, and create tokens with a TTL.",
         finds=lambda evidence: [
-            each.name or each.secret for each in evidence.facts(BootstrapToken) if each.ends is None
+            token.name or token.secret for token in evidence.facts(BootstrapToken) if token.ends is None
         ],
         object="Secret kube-system/*",
         reproduce="clusterspec lab run --profile conformance --fault bootstrap_token_permanent",
@@ -363,7 +379,9 @@ KNOWN_ISSUES = of(
             "Renew the certificate (kubeadm certs renew, talosctl or cert-manager), and restart the "
             "components that use it."
         ),
-        finds=lambda evidence: [each.owner for each in evidence.facts(Validity) if each.days < _SOON],
+        finds=lambda evidence: [
+            validity.owner for validity in evidence.facts(Validity) if validity.days < _EXPIRY_WARNING_DAYS
+        ],
         object="Certificate of *",
         host="*",
         reproduce="clusterspec lab run --profile conformance --fault kubelet_certificate_ending",

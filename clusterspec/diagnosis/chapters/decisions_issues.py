@@ -20,7 +20,7 @@ KNOWN_ISSUES = of(
             "again once that change is applied."
         ),
         matches=contradicted,
-        finds=lambda evidence: [each.key for each in evidence.facts(Shared)],
+        finds=lambda evidence: [shared_object.key for shared_object in evidence.facts(Shared)],
         about=("decision-one-owner", "upgrades-need-commits"),
         reproduce="clusterspec lab run --profile conformance --fault owners_fighting",
     ),

@@ -31,7 +31,7 @@ PRIMARY, VPS, PARENT = "primary", "VPS", "parent"
 WORKSTATION, INTERNET = "workstation", "the public internet"
 NOTIFYING = frozenset({"Master", "Primary"})
 """The kinds of zone for which PowerDNS sends NOTIFY."""
-_SILENT = 4.0
+_STALL_SECONDS = 4.0
 """Seconds of silence after which a transfer is stalled."""
 
 
@@ -90,7 +90,9 @@ class Observations:
 
     def absent(self, workload: str) -> bool:
         """Whether this workload exists and has no Ready pod."""
-        return any(each.name == workload and each.ready == 0 for each in value_or(self.workloads, ()))
+        return any(
+            candidate.name == workload and candidate.ready == 0 for candidate in value_or(self.workloads, ())
+        )
 
     def soa(self, server: str) -> Soa | None:
         """Return the SOA of a name server; None without one."""
@@ -100,156 +102,173 @@ class Observations:
     @property
     def frozen(self) -> bool:
         """The VPS serves the zone and could retrieve it, but is not configured as its secondary."""
-        could = isinstance(value_or(self.transfers, {}).get(VPS), Transferred) and self.soa(VPS) is not None
-        return could and value_or(self.kind_at_vps, "") in {"Native", *NOTIFYING}
+        can_transfer = (
+            isinstance(value_or(self.transfers, {}).get(VPS), Transferred) and self.soa(VPS) is not None
+        )
+        return can_transfer and value_or(self.kind_at_vps, "") in {"Native", *NOTIFYING}
 
 
-def _plan(context: Context) -> Plan:
-    planned = _dns(context)
-    clients = frozenset(map(str, planned.transfer_clients))
-    limits = planned.expire, planned.minimum
-    return Plan(_zone(context), planned.nameservers, planned.refresh, clients, _vip(context), *limits)
+def _read_plan(context: Context) -> Plan:
+    dns_config = _require_dns(context)
+    clients = frozenset(map(str, dns_config.transfer_clients))
+    limits = dns_config.expire, dns_config.minimum
+    return Plan(
+        _get_zone(context),
+        dns_config.nameservers,
+        dns_config.refresh,
+        clients,
+        _get_dns_vip(context),
+        *limits,
+    )
 
 
-def _dns(context: Context) -> Dns:
+def _require_dns(context: Context) -> Dns:
     if context.inventory.dns is None:
         raise LookupError("the inventory has no [dns]")
     return context.inventory.dns
 
 
-def _zone(context: Context) -> str:
+def _get_zone(context: Context) -> str:
     return context.inventory.cluster.domain
 
 
-def _vip(context: Context) -> str:
+def _get_dns_vip(context: Context) -> str:
     return str(context.inventory.vips.dns)
 
 
-def _public(context: Context) -> str:
+def _get_vps_address(context: Context) -> str:
     return str(context.inventory.vantages["vps"].address)
 
 
-def _servers(context: Context) -> Mapping[str, tuple[str, str, bool]]:
+def _list_soa_queries(context: Context) -> Mapping[str, tuple[str, str, bool]]:
     """Return (vantage point, address, whether over TCP) of each SOA query."""
     queries = {
-        PRIMARY: ("workstation", _vip(context), False),
-        f"{PRIMARY} over TCP": ("workstation", _vip(context), True),
-        f"{PRIMARY} from the VPS": ("vps", _vip(context), True),
-        VPS: ("internet", _public(context), False),
-        f"{VPS} over TCP": ("internet", _public(context), True),
+        PRIMARY: ("workstation", _get_dns_vip(context), False),
+        f"{PRIMARY} over TCP": ("workstation", _get_dns_vip(context), True),
+        f"{PRIMARY} from the VPS": ("vps", _get_dns_vip(context), True),
+        VPS: ("internet", _get_vps_address(context), False),
+        f"{VPS} over TCP": ("internet", _get_vps_address(context), True),
     }
-    return {name: each for name, each in queries.items() if each[0] in context.vantages}
+    return {name: query for name, query in queries.items() if query[0] in context.vantages}
 
 
 def soa(context: Context, which: str) -> Answer | NetworkFailure:
     """Query one name server for the zone's SOA, without a TCP connection that would refresh its ARP entry."""
-    place, server, over_tcp = _servers(context)[which]
-    return dns.query(context.vantages[place], server, _zone(context), "SOA", tcp=over_tcp, timeout=QUICK)
+    vantage_name, server, over_tcp = _list_soa_queries(context)[which]
+    return dns.query(
+        context.vantages[vantage_name], server, _get_zone(context), "SOA", tcp=over_tcp, timeout=QUICK
+    )
 
 
-def _soas(context: Context) -> Mapping[str, Answer | NetworkFailure]:
-    return at_once(partial(soa, context), _servers(context))
+def _query_soas(context: Context) -> Mapping[str, Answer | NetworkFailure]:
+    return at_once(partial(soa, context), _list_soa_queries(context))
 
 
-def _name_servers(context: Context) -> Mapping[str, Answer | NetworkFailure]:
-    parent, zone = _dns(context).parent_server, _zone(context)
-    inside, outside = context.vantages["workstation"], context.vantages["internet"]
-    found = {
-        PRIMARY: dns.query(inside, _vip(context), zone, "NS", timeout=QUICK),
-        VPS: dns.query(outside, _public(context), zone, "NS", timeout=QUICK),
+def _query_name_servers(context: Context) -> Mapping[str, Answer | NetworkFailure]:
+    parent, zone = _require_dns(context).parent_server, _get_zone(context)
+    workstation, internet = context.vantages["workstation"], context.vantages["internet"]
+    responses = {
+        PRIMARY: dns.query(workstation, _get_dns_vip(context), zone, "NS", timeout=QUICK),
+        VPS: dns.query(internet, _get_vps_address(context), zone, "NS", timeout=QUICK),
     }
     if parent is None:
-        return found
-    referral = dns.query(outside, str(parent), zone, "NS", recurse=False, timeout=QUICK)
-    return {PARENT: referral, **found}
+        return responses
+    referral = dns.query(internet, str(parent), zone, "NS", recurse=False, timeout=QUICK)
+    return {PARENT: referral, **responses}
 
 
-def _addresses(context: Context) -> Mapping[str, Answer | NetworkFailure]:
-    inside = context.vantages["workstation"]
+def _query_server_addresses(context: Context) -> Mapping[str, Answer | NetworkFailure]:
+    workstation = context.vantages["workstation"]
     return {
-        name: dns.query(inside, _vip(context), name, "A", timeout=QUICK)
-        for name in _dns(context).nameservers
+        name: dns.query(workstation, _get_dns_vip(context), name, "A", timeout=QUICK)
+        for name in _require_dns(context).nameservers
     }  # fmt: skip
 
 
-def _chain(context: Context) -> Mapping[str, Answer | NetworkFailure]:
-    parent, zone = _dns(context).parent_server, _zone(context)
+def _query_dnssec_chain(context: Context) -> Mapping[str, Answer | NetworkFailure]:
+    parent, zone = _require_dns(context).parent_server, _get_zone(context)
     if parent is None:
         raise LookupError("the inventory does not set dns.parent_server")
-    inside, outside = context.vantages["workstation"], context.vantages["internet"]
+    workstation, internet = context.vantages["workstation"], context.vantages["internet"]
     return {
-        PARENT: dns.query(outside, str(parent), zone, "DS", recurse=False, timeout=QUICK),
-        PRIMARY: dns.query(inside, _vip(context), zone, "DNSKEY", timeout=QUICK),
+        PARENT: dns.query(internet, str(parent), zone, "DS", recurse=False, timeout=QUICK),
+        PRIMARY: dns.query(workstation, _get_dns_vip(context), zone, "DNSKEY", timeout=QUICK),
     }
 
 
-def _transfers(context: Context) -> Mapping[str, Transfer]:
+def _request_transfers(context: Context) -> Mapping[str, Transfer]:
     requests = {
-        VPS: ("vps", _vip(context)),
-        WORKSTATION: ("workstation", _vip(context)),
-        INTERNET: ("internet", _public(context)),
+        VPS: ("vps", _get_dns_vip(context)),
+        WORKSTATION: ("workstation", _get_dns_vip(context)),
+        INTERNET: ("internet", _get_vps_address(context)),
     }
 
-    def ask(name: str) -> Transfer:
-        place, server = requests[name]
+    def request_transfer(name: str) -> Transfer:
+        vantage_name, server = requests[name]
         return transfer.fetch(
-            context.vantages[place], server, _zone(context), timeout=QUICK, idle=_SILENT, within=2 * _SILENT
+            context.vantages[vantage_name],
+            server,
+            _get_zone(context),
+            timeout=QUICK,
+            idle=_STALL_SECONDS,
+            within=2 * _STALL_SECONDS,
         )
 
     return at_once(
-        ask, (name for name, (place, _) in requests.items() if place in context.inventory.vantages)
+        request_transfer,
+        (name for name, (vantage_name, _) in requests.items() if vantage_name in context.inventory.vantages),
     )
 
 
 def pod(context: Context) -> Pod:
     """Return PowerDNS' pod. Raises CannotObserve."""
-    return powerdns.pod(context.api(), _namespace(context), _vip(context))
+    return powerdns.pod(context.api(), _get_namespace(context), _get_dns_vip(context))
 
 
-def _namespace(context: Context) -> str:
+def _get_namespace(context: Context) -> str:
     return context.inventory.services["powerdns"].namespace
 
 
-def _inside(context: Context) -> Vantage:
-    found = pod(context)
-    return Limited(context.in_pod(found.namespace, found.name), ON_NODE)
+def _get_pod_vantage(context: Context) -> Vantage:
+    powerdns_pod = pod(context)
+    return Limited(context.in_pod(powerdns_pod.namespace, powerdns_pod.name), ON_NODE)
 
 
 def settings(context: Context) -> Mapping[str, str]:
     """Return PowerDNS' settings by name. Raises CannotObserve."""
-    return powerdns.settings(_inside(context))
+    return powerdns.settings(_get_pod_vantage(context))
 
 
 def probing(context: Context) -> str:
     """Return the sysctl tcp_mtu_probing of PowerDNS' pod. Raises CannotObserve."""
-    return powerdns.sysctl(_inside(context), powerdns.PROBING)
+    return powerdns.sysctl(_get_pod_vantage(context), powerdns.PROBING)
 
 
-def _tsig(context: Context) -> Mapping[str, Mapping[str, str]]:
+def _read_tsig_digests(context: Context) -> Mapping[str, Mapping[str, str]]:
     namespace, acme = context.inventory.services["cert-manager"].namespace, context.inventory.acme
     return {
-        "PowerDNS": powerdns.update_keys(_inside(context)),
+        "PowerDNS": powerdns.update_keys(_get_pod_vantage(context)),
         "cert-manager": cert_manager.update_keys(context.api(), namespace, acme.issuer if acme else ""),
     }
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _plan,
-    "soas": _soas,
-    "name_servers": _name_servers,
-    "addresses": _addresses,
-    "transfers": _transfers,
+    "plan": _read_plan,
+    "soas": _query_soas,
+    "name_servers": _query_name_servers,
+    "addresses": _query_server_addresses,
+    "transfers": _request_transfers,
     "settings": settings,
     "pod": pod,
     "probing": probing,
-    "services": lambda context: powerdns.services(context.api(), _namespace(context)),
-    "kind": lambda context: powerdns.zone_kind(_inside(context), _zone(context)),
+    "services": lambda context: powerdns.services(context.api(), _get_namespace(context)),
+    "kind": lambda context: powerdns.zone_kind(_get_pod_vantage(context), _get_zone(context)),
     "kind_at_vps": lambda context: powerdns.zone_kind(
-        Limited(context.vantages["vps"], ON_NODE), _zone(context)
+        Limited(context.vantages["vps"], ON_NODE), _get_zone(context)
     ),
     "workloads": lambda context: context.workloads("powerdns", "external-dns"),
-    "forwarded": lambda context: corefile.forwarded(context.api(), _zone(context)),
-    "chain": _chain,
+    "forwarded": lambda context: corefile.forwarded(context.api(), _get_zone(context)),
+    "chain": _query_dnssec_chain,
     "loops": lambda context: corefile.loops(context.api()),
-    "tsig": _tsig,
+    "tsig": _read_tsig_digests,
 }

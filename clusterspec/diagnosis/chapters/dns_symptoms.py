@@ -41,37 +41,41 @@ def intercepted(snapshot: Observations) -> bool:
     pod, transfers = value_or(snapshot.pod, None), value_or(snapshot.transfers, {})
     open_to_proxies = pod is not None and "53/TCP" not in pod.kept_from_proxies
     to_workstation = isinstance(transfers.get(WORKSTATION), Transferred)
-    cut = to_workstation and isinstance(transfers.get(VPS), CutAfterOpening | Stalled)
-    return open_to_proxies or (cut and value_or(snapshot.probing, "") == "1")
+    is_interrupted = to_workstation and isinstance(transfers.get(VPS), CutAfterOpening | Stalled)
+    return open_to_proxies or (is_interrupted and value_or(snapshot.probing, "") == "1")
 
 
 def packets_too_large(evidence: Evidence) -> bool:
     """Return whether the tailnet MTU on the VPS exceeds 1280 bytes, or the PowerDNS pod has MTU probing disabled."""
     snapshot, path = evidence.snapshot(Observations), evidence.snapshot(public_path.Observations)
-    way = value_or(path.route, None) if path else None
+    route = value_or(path.route, None) if path else None
     in_tailnet = (
-        path is not None and isinstance(way, NetworkPath) and way.source == value_or(path.tailnet, "")
+        path is not None and isinstance(route, NetworkPath) and route.source == value_or(path.tailnet, "")
     )
-    unprobed = snapshot is not None and value_or(snapshot.probing, "1") != "1"
-    return unprobed or (in_tailnet and isinstance(way, NetworkPath) and way.mtu > TAILNET)
+    is_probing_disabled = snapshot is not None and value_or(snapshot.probing, "1") != "1"
+    return is_probing_disabled or (in_tailnet and isinstance(route, NetworkPath) and route.mtu > TAILNET)
 
 
 def vip_is_local(snapshot: Observations) -> bool:
     """A Service with the DNS VIP has externalTrafficPolicy Local."""
     plan = value_or(snapshot.plan, None)
-    own = (each for each in value_or(snapshot.services, ()) if plan and plan.vip in each.external_addresses)
-    return any(each.traffic_policy == "Local" for each in own)
+    vip_services = (
+        service
+        for service in value_or(snapshot.services, ())
+        if plan and plan.vip in service.external_addresses
+    )
+    return any(service.traffic_policy == "Local" for service in vip_services)
 
 
 def forwards_elsewhere(snapshot: Observations) -> bool:
     """Return whether the cluster DNS forwards the domain to an address other than the DNS VIP."""
-    to, plan = value_or(snapshot.forwarded, ""), value_or(snapshot.plan, None)
-    return bool(to) and plan is not None and to != plan.vip
+    forward_address, plan = value_or(snapshot.forwarded, ""), value_or(snapshot.plan, None)
+    return bool(forward_address) and plan is not None and forward_address != plan.vip
 
 
 def signed_at_parent(snapshot: Observations) -> bool:
     """The parent has a DS record for the zone, which has no DNSKEY."""
-    parent, primary = (value_or(snapshot.chain, {}).get(each) for each in (PARENT, PRIMARY))
+    parent, primary = (value_or(snapshot.chain, {}).get(server) for server in (PARENT, PRIMARY))
     if not isinstance(parent, Answer) or not isinstance(primary, Answer):
         return False
     # SERVFAIL or REFUSED from the primary does not show that the zone is unsigned.
@@ -84,14 +88,16 @@ def without_addresses(snapshot: Observations) -> bool:
     names = plan.nameservers if plan else ()
     without_glue = isinstance(referral, Answer) and not all(map(referral.glue, names))
     addresses = value_or(snapshot.addresses, {}).values()
-    return without_glue or any(isinstance(each, Answer) and not each.data("A") for each in addresses)
+    return without_glue or any(
+        isinstance(response, Answer) and not response.data("A") for response in addresses
+    )
 
 
 def notifies(snapshot: Observations) -> bool:
     """The zone's kind or PowerDNS' settings turn NOTIFY on."""
     settings = value_or(snapshot.settings, {})
     return value_or(snapshot.kind, "") in NOTIFYING or any(
-        settings.get(each) == "yes" for each in ("primary", "master")
+        settings.get(setting) == "yes" for setting in ("primary", "master")
     )
 
 
@@ -102,7 +108,7 @@ def name_servers_differ(snapshot: Observations) -> bool:
     if plan is None or not isinstance(parent, Answer) or not isinstance(primary, Answer):
         return False
     delegated = set(parent.referred_to(plan.zone))
-    return bool(delegated) and delegated != {each.rstrip(".").lower() for each in primary.data("NS")}
+    return bool(delegated) and delegated != {hostname.rstrip(".").lower() for hostname in primary.data("NS")}
 
 
 def transfer_clients_differ(snapshot: Observations) -> bool:
@@ -114,7 +120,7 @@ def transfer_clients_differ(snapshot: Observations) -> bool:
 def api_exposed(snapshot: Observations) -> list[str]:
     """Return the Services that expose the PowerDNS API port at an external address."""
     api, services = f"{powerdns.API_PORT}/TCP", value_or(snapshot.services, ())
-    return [each.name for each in services if each.external_addresses and api in each.ports]
+    return [service.name for service in services if service.external_addresses and api in service.ports]
 
 
 def silent_secondary(evidence: Evidence) -> bool:
@@ -137,11 +143,13 @@ def long_refresh(snapshot: Observations) -> bool:
 
 def unannounced(snapshot: Observations) -> bool:
     """Return whether the DNS VIP is unreachable although PowerDNS is Ready and every node can route to it."""
-    runs = any(each.name == "powerdns" and each.ready > 0 for each in value_or(snapshot.workloads, ()))
-    silent = (
+    is_running = any(
+        workload.name == "powerdns" and workload.ready > 0 for workload in value_or(snapshot.workloads, ())
+    )
+    is_unresponsive = (
         bool(value_or(snapshot.soas, {})) and snapshot.soa(PRIMARY) is None and snapshot.soa(VPS) is not None
     )
-    return runs and silent and not vip_is_local(snapshot)
+    return is_running and is_unresponsive and not vip_is_local(snapshot)
 
 
 def public_transfer(snapshot: Observations) -> bool:
@@ -151,8 +159,8 @@ def public_transfer(snapshot: Observations) -> bool:
 
 def open_to_updates(evidence: Evidence) -> bool:
     """The primary accepts updates without a TSIG key."""
-    updates = (each for each in evidence.facts(Answer) if each.opcode == "UPDATE")
-    return any(each.rcode in _ACCEPTED for each in updates)
+    updates = (response for response in evidence.facts(Answer) if response.opcode == "UPDATE")
+    return any(response.rcode in _ACCEPTED for response in updates)
 
 
 def short_expire(snapshot: Observations) -> bool:
@@ -170,5 +178,5 @@ def serial_went_backwards(snapshot: Observations) -> bool:
 def tsig_differs(snapshot: Observations) -> bool:
     """cert-manager has a TSIG key that PowerDNS does not have, or has with another value."""
     keys = value_or(snapshot.tsig, {})
-    known = keys.get("PowerDNS", {})
-    return any(known.get(name) != value for name, value in keys.get("cert-manager", {}).items())
+    powerdns_keys = keys.get("PowerDNS", {})
+    return any(powerdns_keys.get(name) != value for name, value in keys.get("cert-manager", {}).items())

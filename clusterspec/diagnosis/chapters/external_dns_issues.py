@@ -15,18 +15,26 @@ from clusterspec.probes.nameservers.transfer import Record, Transferred
 from clusterspec.probes.nameservers.zone import private
 
 
-def _private_targets(evidence: Evidence) -> frozenset[str]:
+def _find_private_targets(evidence: Evidence) -> frozenset[str]:
     """Return the hostnames in the zone that point to a private address."""
     snapshot = evidence.snapshot(Observations)
     transfers = value_or(snapshot.transfers, {}).values() if snapshot else ()
-    records = (record for each in transfers if isinstance(each, Transferred) for record in each.records)
-    return frozenset(each.name.rstrip(".") for each in private((*records, *evidence.facts(Record))))
+    records = (
+        record for transfer in transfers if isinstance(transfer, Transferred) for record in transfer.records
+    )
+    return frozenset(record.name.rstrip(".") for record in private((*records, *evidence.facts(Record))))
 
 
-def _earlier_owner(snapshot: Observations) -> bool:
+def _has_multiple_owner_ids(snapshot: Observations) -> bool:
     """Return whether the zone has ownership TXT records with more than one owner ID."""
-    transfers = (each for each in value_or(snapshot.transfers, {}).values() if isinstance(each, Transferred))
-    return any(len({one.owner for one in ownership_records(each.records)}) > 1 for each in transfers)
+    transfers = (
+        transfer
+        for transfer in value_or(snapshot.transfers, {}).values()
+        if isinstance(transfer, Transferred)
+    )
+    return any(
+        len({record.owner for record in ownership_records(transfer.records)}) > 1 for transfer in transfers
+    )
 
 
 KNOWN_ISSUES = of(
@@ -40,7 +48,7 @@ KNOWN_ISSUES = of(
             "Find out whether a second cluster uses the other owner ID. If it is unused, set external-dns back to "
             "its previous owner ID."
         ),
-        matches=on(Observations, _earlier_owner),
+        matches=on(Observations, _has_multiple_owner_ids),
         about=("ingress-hosts-have-records",),
         reproduce="clusterspec lab run --profile conformance --fault owner_id_changed",
     ),
@@ -50,9 +58,9 @@ KNOWN_ISSUES = of(
         observation="The record in the public zone contains a private address.",
         cause="external-dns published the Ingress address instead of its default target.",
         remediation="Set --default-targets and --force-default-targets to the VPS' address.",
-        finds=lambda evidence: sorted(_private_targets(evidence)),
+        finds=lambda evidence: sorted(_find_private_targets(evidence)),
         object="Name *",
-        closes=_private_targets,
+        closes=_find_private_targets,
         about=("ingress-hosts-have-records",),
         host="*",
         reproduce="clusterspec lab run --profile conformance --fault private_address_published",

@@ -27,43 +27,56 @@ class Observations:
     workloads: tuple[Workload, ...] | Unavailable
 
 
-def _planned(context: Context) -> Gitops:
+def _require_gitops(context: Context) -> Gitops:
     if context.inventory.gitops is None:
         raise LookupError("the inventory has no [gitops]")
     return context.inventory.gitops
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "planned": _planned,
-    "sources": lambda context: _planned(context) and context.ask(flux.sources),
-    "kustomizations": lambda context: _planned(context) and context.ask(flux.kustomizations),
-    "releases": lambda context: _planned(context) and context.ask(flux.helm_releases),
-    "alerts": lambda context: _planned(context) and context.ask(flux.alerts),
-    "workloads": lambda context: _planned(context) and context.ask(kubernetes.workloads),
+    "planned": _require_gitops,
+    "sources": lambda context: _require_gitops(context) and context.ask(flux.sources),
+    "kustomizations": lambda context: _require_gitops(context) and context.ask(flux.kustomizations),
+    "releases": lambda context: _require_gitops(context) and context.ask(flux.helm_releases),
+    "alerts": lambda context: _require_gitops(context) and context.ask(flux.alerts),
+    "workloads": lambda context: _require_gitops(context) and context.ask(kubernetes.workloads),
 }
 
 
 def troubled(*kinds: str) -> Callable[[Observations], bool]:
     """Return a predicate: a source or Kustomization is not Ready for one of these reasons (`flux_troubles`)."""
     return lambda snapshot: any(
-        each.trouble in kinds
-        for each in (*value_or(snapshot.sources, ()), *value_or(snapshot.kustomizations, ()))
+        resource.trouble in kinds
+        for resource in (*value_or(snapshot.sources, ()), *value_or(snapshot.kustomizations, ()))
     )
 
 
 def cycle(snapshot: Observations) -> tuple[str, ...]:
     """Return the Kustomizations that form a dependency cycle."""
-    return Needs({each.key: frozenset(each.needs) for each in value_or(snapshot.kustomizations, ())}).cycle
+    return Needs(
+        {
+            kustomization.key: frozenset(kustomization.needs)
+            for kustomization in value_or(snapshot.kustomizations, ())
+        }
+    ).cycle
 
 
 def hasty(snapshot: Observations) -> list[Kustomization]:
     """Return the Kustomizations whose health check timed out, although all their workloads are ready now."""
     ready = {
-        flux.object_key(each.kind, "apps", each.namespace, each.name): each.complete
-        for each in value_or(snapshot.workloads, ())
+        flux.object_key(workload.kind, "apps", workload.namespace, workload.name): workload.complete
+        for workload in value_or(snapshot.workloads, ())
     }
-    late = (each for each in value_or(snapshot.kustomizations, ()) if each.trouble == troubles.UNHEALTHY)
-    return [each for each in late if {ready[key] for key in each.objects & ready.keys()} == {True}]
+    timed_out = (
+        kustomization
+        for kustomization in value_or(snapshot.kustomizations, ())
+        if kustomization.trouble == troubles.UNHEALTHY
+    )
+    return [
+        kustomization
+        for kustomization in timed_out
+        if {ready[key] for key in kustomization.objects & ready.keys()} == {True}
+    ]
 
 
 # Former names.

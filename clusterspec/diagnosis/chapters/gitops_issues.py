@@ -20,7 +20,9 @@ from clusterspec.probes.gitops.flux_history import AppliedCommit
 from clusterspec.probes.gitops.ownership import Held, Holdings
 
 _PENDING = frozenset({"pending-install", "pending-rollback", "pending-upgrade"})
-_OF_FLUX = frozenset(f"{each}-controller" for each in ("source", "kustomize", "helm", "notification"))
+_FLUX_CONTROLLERS = frozenset(
+    f"{component}-controller" for component in ("source", "kustomize", "helm", "notification")
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,56 +35,66 @@ class _IssuedSecret:
         return self.how
 
 
-def _edited(evidence: Evidence) -> list[Held]:
-    return [held for holdings in evidence.facts(Holdings) for held in holdings.edited]
+def _find_edited_objects(evidence: Evidence) -> list[Held]:
+    return [resource for holdings in evidence.facts(Holdings) for resource in holdings.edited]
 
 
-def _issued_secrets(evidence: Evidence) -> list[_IssuedSecret]:
-    return [_IssuedSecret(held.key, held.hosts, str(held)) for held in _edited(evidence) if held.certificate]
-
-
-def _wrong_branch(snapshot: Observations) -> list[Source]:
-    """Return the sources whose branch is missing, and the platform's source if it follows an unexpected branch."""
-    planned = value_or(snapshot.planned, None)
-    own = planned and planned.branch and ("GitRepository", planned.namespace, planned.source)
+def _find_edited_tls_secrets(evidence: Evidence) -> list[_IssuedSecret]:
     return [
-        each
-        for each in value_or(snapshot.sources, ())
-        if each.trouble == troubles.NO_BRANCH
-        or (planned and (each.kind, each.namespace, each.name) == own and each.branch != planned.branch)
+        _IssuedSecret(resource.key, resource.hosts, str(resource))
+        for resource in _find_edited_objects(evidence)
+        if resource.certificate
     ]
 
 
-def _suspended(snapshot: Observations) -> list[object]:
-    found = (
+def _find_sources_on_wrong_branch(snapshot: Observations) -> list[Source]:
+    """Return the sources whose branch is missing, and the platform's source if it follows an unexpected branch."""
+    planned = value_or(snapshot.planned, None)
+    platform_source = planned and planned.branch and ("GitRepository", planned.namespace, planned.source)
+    return [
+        source
+        for source in value_or(snapshot.sources, ())
+        if source.trouble == troubles.NO_BRANCH
+        or (
+            planned
+            and (source.kind, source.namespace, source.name) == platform_source
+            and source.branch != planned.branch
+        )
+    ]
+
+
+def _find_suspended_objects(snapshot: Observations) -> list[object]:
+    resources = (
         *value_or(snapshot.sources, ()),
         *value_or(snapshot.kustomizations, ()),
         *value_or(snapshot.releases, ()),
     )
-    return [each for each in found if each.suspended]
+    return [resource for resource in resources if resource.suspended]
 
 
-def _down(snapshot: Observations) -> bool:
+def _is_controller_down(snapshot: Observations) -> bool:
     """Return whether a Flux controller has no ready pod. Other Deployments, such as a dashboard, are ignored."""
     planned = value_or(snapshot.planned, None)
     return planned is not None and any(
-        each.namespace == planned.namespace and each.name in _OF_FLUX and each.ready == 0
-        for each in value_or(snapshot.workloads, ())
+        workload.namespace == planned.namespace and workload.name in _FLUX_CONTROLLERS and workload.ready == 0
+        for workload in value_or(snapshot.workloads, ())
     )
 
 
-def _unavailable(evidence: Evidence) -> bool:
+def _is_artifact_unavailable(evidence: Evidence) -> bool:
     """Return whether an artifact download fails although all Flux controllers are ready."""
     snapshot = evidence.snapshot(Observations)
-    running = snapshot is not None and bool(value_or(snapshot.workloads, ())) and not _down(snapshot)
-    return running and any(each.failure for each in evidence.facts(Download))
+    running = (
+        snapshot is not None and bool(value_or(snapshot.workloads, ())) and not _is_controller_down(snapshot)
+    )
+    return running and any(download.failure for download in evidence.facts(Download))
 
 
-def _pending(snapshot: Observations) -> list[HelmRelease]:
+def _find_pending_releases(snapshot: Observations) -> list[HelmRelease]:
     return [
-        each
-        for each in value_or(snapshot.releases, ())
-        if each.upgrades and each.upgrades[0].status in _PENDING
+        release
+        for release in value_or(snapshot.releases, ())
+        if release.upgrades and release.upgrades[0].status in _PENDING
     ]
 
 
@@ -93,7 +105,7 @@ KNOWN_ISSUES = of(
         symptom="Merged commits are not applied; every object is Ready, or the branch is not found.",
         cause="The GitRepository follows a branch that does not exist or that differs from the inventory.",
         remediation=issue_rules.GIT_BRANCH_WRONG.remediation,
-        finds=within(Observations, _wrong_branch),
+        finds=within(Observations, _find_sources_on_wrong_branch),
         reproduce="clusterspec lab run --profile conformance --fault branch_wrong",
     ),
     KnownIssue(
@@ -105,7 +117,7 @@ KNOWN_ISSUES = of(
             "Find the lost commits (`git reflog`); push again those that were not dropped on purpose, and protect "
             "the branch."
         ),
-        finds=lambda evidence: [each.branch for each in evidence.facts(AppliedCommit) if not each.kept],
+        finds=lambda evidence: [commit.branch for commit in evidence.facts(AppliedCommit) if not commit.kept],
         object="Branch *",
         reproduce="clusterspec lab run --profile conformance --fault history_rewritten",
     ),
@@ -116,7 +128,10 @@ KNOWN_ISSUES = of(
         cause="A commit removed or moved its manifest, and Flux pruned it.",
         remediation=issue_rules.DELETED_WHILE_IN_USE.remediation,
         finds=lambda evidence: [
-            one.key for each in evidence.facts(Holdings) for one in each.unowned if one.pruned
+            resource.key
+            for holdings in evidence.facts(Holdings)
+            for resource in holdings.unowned
+            if resource.pruned
         ],
         reproduce="clusterspec lab run --profile conformance --fault claim_pruned",
     ),
@@ -125,7 +140,7 @@ KNOWN_ISSUES = of(
         symptom="Commits to one component have no effect, without an error.",
         cause="Reconciliation of the object is suspended (spec.suspend).",
         remediation="Compare the cluster with Git (`flux diff`), then run `flux resume`.",
-        finds=within(Observations, _suspended),
+        finds=within(Observations, _find_suspended_objects),
         reproduce="clusterspec lab run --profile conformance --fault kustomization_suspended",
     ),
     KnownIssue(
@@ -137,7 +152,7 @@ KNOWN_ISSUES = of(
             "misconfigured."
         ),
         remediation="Check the Service's endpoints, then run `flux reconcile source git`.",
-        matches=_unavailable,
+        matches=_is_artifact_unavailable,
         object="Service {gitops.namespace}/source-controller",
         reproduce="clusterspec lab run --profile conformance --fault artifacts_unavailable",
     ),
@@ -148,7 +163,7 @@ KNOWN_ISSUES = of(
         cause="The provider rejects the messages, or its address is wrong.",
         remediation="Correct the address or the token in the Provider.",
         finds=within(
-            Observations, lambda found: [each for each in value_or(found.alerts, ()) if each.failed]
+            Observations, lambda snapshot: [alert for alert in value_or(snapshot.alerts, ()) if alert.failed]
         ),
         object="Alert *",
         about=("mistake-alerts",),
@@ -162,7 +177,10 @@ KNOWN_ISSUES = of(
         remediation="Declare the object in Git (for a Secret, use a SealedSecret or an ExternalSecret), or list it in "
         "gitops.unowned. Delete it only if nothing uses it.",
         finds=lambda evidence: [
-            one.key for each in evidence.facts(Holdings) for one in each.unowned if not one.pruned
+            resource.key
+            for holdings in evidence.facts(Holdings)
+            for resource in holdings.unowned
+            if not resource.pruned
         ],
         reproduce="clusterspec lab run --profile conformance --fault object_beside_git",
     ),
@@ -171,7 +189,9 @@ KNOWN_ISSUES = of(
         symptom="A component works now, but breaks after a rebuild.",
         cause="Fields of this object were edited directly in the cluster.",
         remediation="Make the change in Git, or revert it in the cluster. Do not commit Secret values in plain text.",
-        finds=lambda evidence: [held.key for held in _edited(evidence) if not held.certificate],
+        finds=lambda evidence: [
+            resource.key for resource in _find_edited_objects(evidence) if not resource.certificate
+        ],
         reproduce="clusterspec lab run --profile conformance --fault object_edited",
     ),
     KnownIssue(
@@ -179,7 +199,7 @@ KNOWN_ISSUES = of(
         symptom="Clients reject the certificate of a website, although its Certificate is ready.",
         cause="The Secret of a Certificate was edited by hand.",
         remediation="Run `cmctl renew` for the Certificate so that cert-manager rewrites the Secret.",
-        finds=_issued_secrets,
+        finds=_find_edited_tls_secrets,
         breaks_tls=True,
         about=("no-edit-beside-git",),
         unproven="No lab fault edits such a Secret with an interactive tool like kubectl.",
@@ -193,7 +213,7 @@ KNOWN_ISSUES = of(
             "upgrade."
         ),
         remediation=issue_rules.HELM_RELEASE_PENDING.remediation,
-        finds=within(Observations, _pending),
+        finds=within(Observations, _find_pending_releases),
         reproduce="clusterspec lab run --profile conformance --fault release_pending",
     ),
     KnownIssue(
@@ -203,7 +223,7 @@ KNOWN_ISSUES = of(
         cause="A user or a script forced an upgrade.",
         remediation="Find the client that sets its annotation reconcile.fluxcd.io/forceAt, and change releases "
         "only in Git.",
-        finds=among(HelmRelease, lambda each: each.repeated),
+        finds=among(HelmRelease, lambda release: release.repeated),
         reproduce="clusterspec lab run --profile conformance --fault release_forced",
     ),
 )

@@ -35,11 +35,11 @@ DISABLED = "DISABLED"
 """Keycloak's requirement value for an authentication step that is skipped."""
 ID_TOKEN, USERINFO = "id.token.claim", "userinfo.token.claim"
 """Keycloak mapper settings that add a claim to the ID token and to the userinfo response."""
-_SLOW = 8.0
+_PAGE_TIMEOUT_SECONDS = 8.0
 """Page timeout in seconds. An application that has just started responds slowly."""
 _HTTPS, _OK = 443, 200
 _TIME = "%a %b %d %H:%M:%S %Z %Y"
-_SCRATCH = "clusterspec-"
+_SCRATCH_PREFIX = "clusterspec-"
 """Prefix of the scenarios' temporary namespaces. Failures there are not platform failures."""
 
 
@@ -94,7 +94,7 @@ class Registered:
     @property
     def open(self) -> bool:
         """Whether a redirect URI has a wildcard: in Keycloak a `*` at the end."""
-        return any(each[-1:] == "*" for each in self.redirect_uris)
+        return any(uri[-1:] == "*" for uri in self.redirect_uris)
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,16 +121,16 @@ class Realm:
     @property
     def taken(self) -> frozenset[str]:
         """The active steps of the flow: neither they nor a flow around them is disabled."""
-        return frozenset(_taken(self.flow))
+        return frozenset(_iter_active_steps(self.flow))
 
 
-def _taken(flow: Iterable[Step]) -> Iterator[str]:
-    left_out: int | None = None
+def _iter_active_steps(flow: Iterable[Step]) -> Iterator[str]:
+    disabled_level: int | None = None
     for step in flow:
-        if left_out is not None and step.level > left_out:
+        if disabled_level is not None and step.level > disabled_level:
             continue
-        left_out = step.level if step.requirement == DISABLED else None
-        if left_out is None:
+        disabled_level = step.level if step.requirement == DISABLED else None
+        if disabled_level is None:
             yield step.name
 
 
@@ -158,60 +158,62 @@ class Observations:
     waiting: tuple[Waiting, ...] | Unavailable
 
 
-def _identity(context: Context) -> Identity:
+def _require_identity(context: Context) -> Identity:
     if context.inventory.identity is None:
         raise LookupError("the inventory has no [identity]")
     return context.inventory.identity
 
 
-def _outside(context: Context) -> Vantage:
+def _get_external_vantage(context: Context) -> Vantage:
     return context.vantages.get("internet") or context.vantages["workstation"]
 
 
-def _host(context: Context) -> str:
-    return host_of(_identity(context).issuer)
+def _get_provider_host(context: Context) -> str:
+    return host_of(_require_identity(context).issuer)
 
 
-def _plan(context: Context) -> Plan:
+def _read_plan(context: Context) -> Plan:
     groups = {name: party.admin_group or "" for name, party in context.inventory.relying_parties.items()}
-    return Plan(_host(context), _identity(context).code_lifetime, groups)
+    return Plan(_get_provider_host(context), _require_identity(context).code_lifetime, groups)
 
 
-def _shown(context: Context) -> Handshake | NetworkFailure:
-    outside, host = _outside(context), _host(context)
-    return tls.handshake(outside, host, _HTTPS, host, context.inventory.public_roots, timeout=QUICK)
+def _probe_certificate(context: Context) -> Handshake | NetworkFailure:
+    vantage, host = _get_external_vantage(context), _get_provider_host(context)
+    return tls.handshake(vantage, host, _HTTPS, host, context.inventory.public_roots, timeout=QUICK)
 
 
 def described(context: Context) -> Mapping[str, Described | Response | NetworkFailure | Unavailable]:
     """Request the discovery document of each client's issuer at the provider's public name."""
-    identity = _identity(context)
-    ids = [each.client_id for each in context.inventory.relying_parties.values()] or [""]
+    identity = _require_identity(context)
+    ids = [party.client_id for party in context.inventory.relying_parties.values()] or [""]
 
-    def ask(issuer: str) -> Described | Response | NetworkFailure:
+    def fetch_document(issuer: str) -> Described | Response | NetworkFailure:
         # The request has no secret, so the certificate need not be trusted.
-        address, outside = discovery.address_of(issuer), _outside(context)
-        answer = http.get(outside, address, verify=False, timeout=_SLOW)
-        if isinstance(answer, NetworkFailure) or answer.status != _OK:
-            return answer
-        document = Discovery(issuer, answer.json())
+        address, vantage = discovery.address_of(issuer), _get_external_vantage(context)
+        response = http.get(vantage, address, verify=False, timeout=_PAGE_TIMEOUT_SECONDS)
+        if isinstance(response, NetworkFailure) or response.status != _OK:
+            return response
+        document = Discovery(issuer, response.json())
         hosts = frozenset(urlsplit(url).netloc for url in document.endpoints.values())
         return Described(issuer, document.issuer, hosts)
 
-    return _each(ask, sorted({identity.issuer_of(each) for each in ids}))
+    return _probe_concurrently(fetch_document, sorted({identity.issuer_of(client_id) for client_id in ids}))
 
 
-def _logins(context: Context) -> Mapping[str, Login]:
-    kind, planned = _identity(context).kind, context.inventory.relying_parties
+def _start_logins(context: Context) -> Mapping[str, Login]:
+    kind, parties = _require_identity(context).kind, context.inventory.relying_parties
 
-    def ask(name: str) -> Login:
-        walker = Walker(_outside(context), context.inventory.public_roots, timeout=_SLOW)
-        start = tried(lambda: APPLICATIONS[name].api.begin(walker, planned[name]))
+    def start_login(name: str) -> Login:
+        walker = Walker(
+            _get_external_vantage(context), context.inventory.public_roots, timeout=_PAGE_TIMEOUT_SECONDS
+        )
+        start = tried(lambda: APPLICATIONS[name].api.begin(walker, parties[name]))
         if not isinstance(start, Start):
             return Login(start)
         return Login(start, tried(lambda: codes.arrive(walker, kind, start.location)))
 
-    found = _each(ask, planned)
-    return {name: Login(each) if isinstance(each, Unavailable) else each for name, each in found.items()}
+    logins = _probe_concurrently(start_login, parties)
+    return {name: Login(login) if isinstance(login, Unavailable) else login for name, login in logins.items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -224,59 +226,76 @@ class _ClientSecret:
         return self.value
 
 
-def _exchanges(context: Context) -> Mapping[str, Tokens | RefusedExchange | NetworkFailure | Unavailable]:
+def _exchange_invalid_codes(
+    context: Context,
+) -> Mapping[str, Tokens | RefusedExchange | NetworkFailure | Unavailable]:
     """Exchange an invalid code: with the right client secret the error is invalid_grant."""
-    identity, planned = _identity(context), context.inventory.relying_parties
-    outside, roots = _outside(context), context.inventory.public_roots
+    identity, parties = _require_identity(context), context.inventory.relying_parties
+    vantage, roots = _get_external_vantage(context), context.inventory.public_roots
 
-    def ask(name: str) -> Tokens | RefusedExchange | NetworkFailure:
-        party = planned[name]
-        found = discovery.discover(outside, identity.issuer_of(party.client_id), roots, timeout=_SLOW)
-        endpoint = found.url("token_endpoint") if isinstance(found, Discovery) else ""
-        place = urlsplit(identity.issuer)
-        if urlsplit(endpoint)[:2] != place[:2]:
-            raise LookupError(f"the token endpoint is not at {place.netloc}: {found}")
-        client = Client(party.client_id, _kept(context, name), party.redirect_uri)
-        return tokens.exchange(outside, endpoint, client, "no-code", roots, timeout=_SLOW)
+    def exchange_code(name: str) -> Tokens | RefusedExchange | NetworkFailure:
+        party = parties[name]
+        document = discovery.discover(
+            vantage, identity.issuer_of(party.client_id), roots, timeout=_PAGE_TIMEOUT_SECONDS
+        )
+        endpoint = document.url("token_endpoint") if isinstance(document, Discovery) else ""
+        issuer_url = urlsplit(identity.issuer)
+        if urlsplit(endpoint)[:2] != issuer_url[:2]:
+            raise LookupError(f"the token endpoint is not at {issuer_url.netloc}: {document}")
+        client = Client(party.client_id, _read_client_secret(context, name), party.redirect_uri)
+        return tokens.exchange(vantage, endpoint, client, "no-code", roots, timeout=_PAGE_TIMEOUT_SECONDS)
 
-    return _each(ask, planned)
+    return _probe_concurrently(exchange_code, parties)
 
 
-def _kept(context: Context, name: str) -> _ClientSecret:
+def _read_client_secret(context: Context, name: str) -> _ClientSecret:
     credential = context.inventory.credentials.get(f"{name}-client")
-    kept = credential.kubernetes_secret if credential else None
-    if kept is None:
-        raise LookupError(f"the inventory has no [credentials.{name}-client] that refers to a Kubernetes Secret")
-    where = f"/api/v1/namespaces/{kept.namespace}/secrets/{kept.name}"
-    value = part(context.api().get(where, where, optional=True) or {}, "data").get(kept.key)
+    secret_ref = credential.kubernetes_secret if credential else None
+    if secret_ref is None:
+        raise LookupError(
+            f"the inventory has no [credentials.{name}-client] that refers to a Kubernetes Secret"
+        )
+    path = f"/api/v1/namespaces/{secret_ref.namespace}/secrets/{secret_ref.name}"
+    value = part(context.api().get(path, path, optional=True) or {}, "data").get(secret_ref.key)
     if not value:
-        raise LookupError(f"there is no {kept.key} in the Secret {kept.namespace}/{kept.name}")
+        raise LookupError(
+            f"there is no {secret_ref.key} in the Secret {secret_ref.namespace}/{secret_ref.name}"
+        )
     return _ClientSecret(b64decode(value).decode())
 
 
-def _realm(context: Context) -> Realm:
+def _read_realm(context: Context) -> Realm:
     """Read the realm through Keycloak's admin API. This fails for other identity providers."""
-    settings = _administration(context, "")
-    planned = context.inventory.relying_parties
-    asked = {scope for party in planned.values() for scope in party.scopes}
-    known = {str(each["clientId"]): each for each in _administration(context, "/clients")}
-    clients = {name: known[party.client_id] for name, party in planned.items() if party.client_id in known}
-    scopes = [each for each in _administration(context, "/client-scopes") if each["name"] in asked]
-    mappers = [part(one, "config") for owner in (*scopes, *clients.values()) for one in _mappers(owner)]
-    stated = [each for each in mappers if each.get("claim.name") == "groups"]
+    settings = _query_admin_api(context, "")
+    parties = context.inventory.relying_parties
+    requested_scopes = {scope for party in parties.values() for scope in party.scopes}
+    clients_by_id = {str(client["clientId"]): client for client in _query_admin_api(context, "/clients")}
+    clients = {
+        name: clients_by_id[party.client_id]
+        for name, party in parties.items()
+        if party.client_id in clients_by_id
+    }
+    scopes = [
+        scope for scope in _query_admin_api(context, "/client-scopes") if scope["name"] in requested_scopes
+    ]
+    mappers = [part(mapper, "config") for owner in (*scopes, *clients.values()) for mapper in _mappers(owner)]
+    group_mappers = [mapper for mapper in mappers if mapper.get("claim.name") == "groups"]
     flow = quote(str(settings["browserFlow"]), safe="")
-    steps = _administration(context, f"/authentication/flows/{flow}/executions")
+    steps = _query_admin_api(context, f"/authentication/flows/{flow}/executions")
     return Realm(
         code_lifetime=float(settings["accessCodeLifespan"]),
         groups_in=frozenset(
-            place for place in (ID_TOKEN, USERINFO) for each in stated if each.get(place) == "true"
+            setting
+            for setting in (ID_TOKEN, USERINFO)
+            for mapper in group_mappers
+            if mapper.get(setting) == "true"
         ),
-        flow=tuple(map(_step, steps)),
-        clients={name: _registered(each) for name, each in clients.items()},
+        flow=tuple(map(_parse_step, steps)),
+        clients={name: _parse_client(client) for name, client in clients.items()},
     )
 
 
-def _administration(context: Context, path: str) -> Any:
+def _query_admin_api(context: Context, path: str) -> Any:
     if context.administration is None:
         raise LookupError("the inventory has no [identity]")
     return context.administration(path)
@@ -286,12 +305,12 @@ def _mappers(owner: JsonObject) -> list[JsonObject]:
     return parts(owner, "protocolMappers")
 
 
-def _step(found: JsonObject) -> Step:
-    name = found["displayName"] if found.get("authenticationFlow") else found["providerId"]
-    return Step(str(name), str(found["requirement"]), int(found.get("level", 0)))
+def _parse_step(execution: JsonObject) -> Step:
+    name = execution["displayName"] if execution.get("authenticationFlow") else execution["providerId"]
+    return Step(str(name), str(execution["requirement"]), int(execution.get("level", 0)))
 
 
-def _registered(client: JsonObject) -> Registered:
+def _parse_client(client: JsonObject) -> Registered:
     return Registered(
         redirect_uris=tuple(map(str, client.get("redirectUris") or ())),
         public=bool(client.get("publicClient")),
@@ -299,10 +318,10 @@ def _registered(client: JsonObject) -> Registered:
     )
 
 
-def _ahead(context: Context) -> float:
-    time = part(_administration(context, "/admin/serverinfo"), "systemInfo").get("serverTime", "")
-    there = datetime.strptime(time, _TIME).replace(tzinfo=UTC)
-    return round((there - datetime.now(tz=UTC)).total_seconds())
+def _measure_clock_offset(context: Context) -> float:
+    time = part(_query_admin_api(context, "/admin/serverinfo"), "systemInfo").get("serverTime", "")
+    server_time = datetime.strptime(time, _TIME).replace(tzinfo=UTC)
+    return round((server_time - datetime.now(tz=UTC)).total_seconds())
 
 
 def _gitea_groups(context: Context) -> tuple[str, ...]:
@@ -311,23 +330,23 @@ def _gitea_groups(context: Context) -> tuple[str, ...]:
 
 def waiting(context: Context) -> tuple[Waiting, ...]:
     """Return the waiting pods, without those in namespaces of scenarios."""
-    found = context.ask(restarts.waiting)
-    return tuple(each for each in found if not each.namespace.startswith(_SCRATCH))
+    pods = context.ask(restarts.waiting)
+    return tuple(pod for pod in pods if not pod.namespace.startswith(_SCRATCH_PREFIX))
 
 
-def _each(ask: Callable[[str], T], names: Iterable[str]) -> dict[str, T | Unavailable]:
+def _probe_concurrently(probe: Callable[[str], T], names: Iterable[str]) -> dict[str, T | Unavailable]:
     """Call a probe concurrently for each name. One failure does not hide the other results."""
-    return at_once(lambda name: tried(lambda: ask(name)), names)
+    return at_once(lambda name: tried(lambda: probe(name)), names)
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _plan,
-    "shown": _shown,
+    "plan": _read_plan,
+    "shown": _probe_certificate,
     "described": described,
-    "logins": _logins,
-    "exchanges": _exchanges,
-    "realm": _realm,
-    "ahead": _ahead,
+    "logins": _start_logins,
+    "exchanges": _exchange_invalid_codes,
+    "realm": _read_realm,
+    "ahead": _measure_clock_offset,
     "gitea_groups": _gitea_groups,
     "waiting": waiting,
 }

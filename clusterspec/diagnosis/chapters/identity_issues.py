@@ -33,39 +33,39 @@ from clusterspec.probes.secret_stores.vault import Logins
 _UNKNOWN_CLIENT = frozenset({"invalid_client", "unauthorized_client"})
 """Errors for failed client authentication: the first is from RFC 6749, section 5.2; Keycloak uses the second."""
 _HMAC = frozenset({"HS256", "HS384", "HS512"})
-_DENIES = "deny-access-authenticator"
+_DENY_AUTHENTICATOR = "deny-access-authenticator"
 """The Keycloak authenticator that denies a login."""
-_BY_A_PROVIDER = frozenset({"oidc", "jwt"})
+_SSO_AUTH_METHODS = frozenset({"oidc", "jwt"})
 _MINUTE = 60
-_ALTERED = "redirect-uri-exact"
+_ALTERED_URI_SCENARIO = "redirect-uri-exact"
 """The scenario that alters redirect URIs: a refusal is its expected result."""
 
 
-def _logins(snapshot: Observations) -> list[Login]:
+def _list_logins(snapshot: Observations) -> list[Login]:
     return list(value_or(snapshot.logins, {}).values())
 
 
-def _clients(wrong: Callable[[Registered], bool]) -> Finds:
-    def found(snapshot: Observations) -> list[str]:
+def _make_client_finder(is_misconfigured: Callable[[Registered], bool]) -> Finds:
+    def find_clients(snapshot: Observations) -> list[str]:
         realm = value_or(snapshot.realm, None)
-        return [party for party, each in realm.clients.items() if wrong(each)] if realm else []
+        return [party for party, client in realm.clients.items() if is_misconfigured(client)] if realm else []
 
-    return within(Observations, found)
+    return within(Observations, find_clients)
 
 
-def _another_group(snapshot: Observations) -> bool:
+def _has_wrong_admin_group(snapshot: Observations) -> bool:
     """Return whether Gitea's admin group differs from the inventory."""
     plan = value_or(snapshot.plan, None)
-    wanted = plan.administrators.get("gitea") if plan else None
-    return bool(wanted) and bool(set(value_or(snapshot.gitea_groups, ())) - {wanted})
+    expected_group = plan.administrators.get("gitea") if plan else None
+    return bool(expected_group) and bool(set(value_or(snapshot.gitea_groups, ())) - {expected_group})
 
 
-def _codes_live_long(snapshot: Observations) -> bool:
+def _is_code_lifetime_too_long(snapshot: Observations) -> bool:
     plan, realm = value_or(snapshot.plan, None), value_or(snapshot.realm, None)
     return plan is not None and realm is not None and realm.code_lifetime > plan.code_lifetime
 
 
-def _groups_missing(snapshot: Observations) -> bool:
+def _is_groups_claim_missing(snapshot: Observations) -> bool:
     """The realm lacks the groups claim in the ID token or in userinfo."""
     realm = value_or(snapshot.realm, None)
     return realm is not None and realm.groups_in < {ID_TOKEN, USERINFO}
@@ -74,55 +74,65 @@ def _groups_missing(snapshot: Observations) -> bool:
 def _allows_everyone(snapshot: Observations) -> bool:
     """No step of the flow refuses users outside the allowed group."""
     realm = value_or(snapshot.realm, None)
-    return realm is not None and _DENIES not in realm.taken
+    return realm is not None and _DENY_AUTHENTICATOR not in realm.taken
 
 
-def _named_otherwise(snapshot: Observations) -> bool:
+def _has_wrong_issuer(snapshot: Observations) -> bool:
     """Return whether a discovery document at the public hostname names a different issuer or host."""
     return any(
-        isinstance(each, Described) and not each.own for each in value_or(snapshot.described, {}).values()
+        isinstance(document, Described) and not document.own
+        for document in value_or(snapshot.described, {}).values()
     )
 
 
-def _sent_elsewhere(snapshot: Observations) -> bool:
+def _redirects_to_wrong_host(snapshot: Observations) -> bool:
     """Return whether an application redirects to the wrong host although the discovery documents are correct."""
     plan = value_or(snapshot.plan, None)
-    starts = [each.start for each in _logins(snapshot)]
-    elsewhere = [each for each in starts if isinstance(each, Start) and plan and each.host != plan.host]
-    return bool(elsewhere) and not _named_otherwise(snapshot)
+    starts = [login.start for login in _list_logins(snapshot)]
+    wrong_redirects = [
+        start for start in starts if isinstance(start, Start) and plan and start.host != plan.host
+    ]
+    return bool(wrong_redirects) and not _has_wrong_issuer(snapshot)
 
 
-def _untrusted(snapshot: Observations) -> bool:
+def _is_certificate_untrusted(snapshot: Observations) -> bool:
     return isinstance(snapshot.shown, Handshake) and not snapshot.shown.verified
 
 
-def _refused_for_its_redirect_uri(evidence: Evidence) -> list[str]:
+def _find_rejected_redirect_uris(evidence: Evidence) -> list[str]:
     """Return the applications whose redirect URI the identity provider rejects."""
     snapshot = evidence.snapshot(Observations)
     logins = value_or(snapshot.logins, {}).items() if snapshot else ()
-    arrived = [
-        name for name, each in logins if isinstance(each.arrived, Denied) and each.arrived.why == REDIRECT_URI
+    rejected_parties = [
+        name
+        for name, login in logins
+        if isinstance(login.arrived, Denied) and login.arrived.why == REDIRECT_URI
     ]
-    observed = evidence.scenario.id != _ALTERED and any(
-        each.why == REDIRECT_URI for each in evidence.facts(Denied)
+    observed = evidence.scenario.id != _ALTERED_URI_SCENARIO and any(
+        denial.why == REDIRECT_URI for denial in evidence.facts(Denied)
     )
-    return arrived or [evidence.scenario.row.lower()] * observed
+    return rejected_parties or [evidence.scenario.row.lower()] * observed
 
 
-def _unknown_client(snapshot: Observations) -> list[str]:
+def _find_rejected_clients(snapshot: Observations) -> list[str]:
     """Return the applications whose client secret the identity provider rejects."""
-    answers = value_or(snapshot.exchanges, {}).items()
+    exchanges = value_or(snapshot.exchanges, {}).items()
     return [
-        name for name, each in answers if isinstance(each, RefusedExchange) and each.error in _UNKNOWN_CLIENT
+        name
+        for name, exchange in exchanges
+        if isinstance(exchange, RefusedExchange) and exchange.error in _UNKNOWN_CLIENT
     ]
 
 
-def _no_oidc_mount(evidence: Evidence) -> bool:
+def _lacks_oidc_mount(evidence: Evidence) -> bool:
     """Return whether Vault has no OIDC or JWT auth method."""
-    return any(set(each.kinds.values()).isdisjoint(_BY_A_PROVIDER) for each in evidence.facts(Logins))
+    return any(
+        set(auth_methods.kinds.values()).isdisjoint(_SSO_AUTH_METHODS)
+        for auth_methods in evidence.facts(Logins)
+    )
 
 
-def _no_homeserver(snapshot: Observations) -> bool:
+def _is_matrix_login_missing(snapshot: Observations) -> bool:
     """Return whether the Matrix login endpoint returns HTTP 404."""
     matrix = value_or(snapshot.logins, {}).get("matrix")
     return matrix is not None and isinstance(matrix.start, Page) and matrix.start.status == NOT_FOUND
@@ -136,7 +146,7 @@ KNOWN_ISSUES = of(
         cause="Gitea's authentication source has a different admin group than the inventory.",
         describes=messages.describe_admin_groups,
         remediation="Configure the same admin group in Gitea, the identity provider and the inventory.",
-        matches=on(Observations, _another_group),
+        matches=on(Observations, _has_wrong_admin_group),
         object="Application gitea",
         reproduce="clusterspec lab run --profile conformance --fault admin_group_forgotten",
     ),
@@ -145,7 +155,7 @@ KNOWN_ISSUES = of(
         symptom="No visible symptom; a leaked authorization code can be exchanged for tokens.",
         cause="The OIDC client is registered as public; the platform requires a confidential client.",
         remediation=issue_rules.OIDC_CLIENT_PUBLIC.remediation,
-        finds=_clients(lambda each: each.public),
+        finds=_make_client_finder(lambda client: client.public),
         object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault client_public",
     ),
@@ -155,7 +165,7 @@ KNOWN_ISSUES = of(
         cause="Authorization codes are valid for longer than the inventory allows.",
         describes=messages.describe_code_lifetime,
         remediation="Set the authorization code lifetime to one minute (ten at most), and synchronize the clocks.",
-        matches=on(Observations, _codes_live_long),
+        matches=on(Observations, _is_code_lifetime_too_long),
         reproduce="clusterspec lab run --profile conformance --fault code_lifetime_long",
     ),
     KnownIssue(
@@ -166,7 +176,7 @@ KNOWN_ISSUES = of(
             "response."
         ),
         remediation=issue_rules.GROUPS_CLAIM_MISSING.remediation,
-        matches=on(Observations, _groups_missing),
+        matches=on(Observations, _is_groups_claim_missing),
         reproduce="clusterspec lab run --profile conformance --fault groups_claim_absent",
     ),
     KnownIssue(
@@ -175,7 +185,7 @@ KNOWN_ISSUES = of(
         observation="The client's ID tokens are signed with a symmetric (HMAC) algorithm.",
         cause="No signing key is configured for the client.",
         remediation="Configure a signing key, and RS256 for the client.",
-        finds=_clients(lambda each: each.signature in _HMAC),
+        finds=_make_client_finder(lambda client: client.signature in _HMAC),
         object="Client *",
         about=("id-token-signed-asymmetrically",),
         reproduce="clusterspec lab run --profile conformance --fault signed_with_a_secret",
@@ -198,7 +208,7 @@ KNOWN_ISSUES = of(
             "Configure the provider and the applications with the public hostname. Use internal addresses "
             "only for API calls."
         ),
-        matches=on(Observations, _named_otherwise),
+        matches=on(Observations, _has_wrong_issuer),
         about=("identity/single_sign_on[Harbor]", "login-leads-to-provider"),
         reproduce="clusterspec lab run --profile conformance --fault issuer_internal",
     ),
@@ -208,7 +218,7 @@ KNOWN_ISSUES = of(
         observation="An application redirects its login to a host other than the identity provider.",
         cause="One variable is used for both the API address and the browser URL.",
         remediation="Use two variables: the public name for browsers, the internal one for the API.",
-        matches=on(Observations, _sent_elsewhere),
+        matches=on(Observations, _redirects_to_wrong_host),
         about=("identity/*", "login-leads-to-provider"),
         unproven="The lab's applications use a single identity provider address, so no variable has two meanings.",
     ),
@@ -221,7 +231,7 @@ KNOWN_ISSUES = of(
             "Check the provider's Certificate and Secret, and reissue the certificate with the configured "
             "issuer."
         ),
-        matches=on(Observations, _untrusted),
+        matches=on(Observations, _is_certificate_untrusted),
         object="Certificate of {services.identity.host}",
         host="{services.identity.host}",
         reproduce="clusterspec lab run --profile conformance --fault provider_certificate_untrusted",
@@ -242,7 +252,7 @@ KNOWN_ISSUES = of(
         observation="The identity provider rejects the application's redirect URI.",
         cause="The client is registered with a different host, path or source name.",
         remediation=issue_rules.REDIRECT_URI_REJECTED.remediation,
-        finds=_refused_for_its_redirect_uri,
+        finds=_find_rejected_redirect_uris,
         object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault redirect_uri_missing",
     ),
@@ -251,7 +261,7 @@ KNOWN_ISSUES = of(
         symptom="No visible symptom; an attacker can steal authorization codes.",
         cause="A redirect URI of the client contains a wildcard.",
         remediation="Register exactly the URI that the application sends.",
-        finds=_clients(lambda each: each.open),
+        finds=_make_client_finder(lambda client: client.open),
         object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault redirect_uri_open",
     ),
@@ -262,7 +272,7 @@ KNOWN_ISSUES = of(
         cause="The provider and the application read the client secret from different sources.",
         remediation=issue_rules.CLIENT_SECRET_REJECTED.remediation,
         matches=contradicted,
-        finds=within(Observations, _unknown_client),
+        finds=within(Observations, _find_rejected_clients),
         object="Client *",
         about=("decision-sso-one-source", "cluster-has-vault-value"),
         reproduce="clusterspec lab run --profile conformance --fault client_secret_differs",
@@ -276,7 +286,7 @@ KNOWN_ISSUES = of(
             "host."
         ),
         remediation="Route /_matrix and /_synapse to Synapse.",
-        matches=on(Observations, _no_homeserver),
+        matches=on(Observations, _is_matrix_login_missing),
         object="Ingress of {services.matrix.host}",
         about=("networking/public_path",),
         host="{services.matrix.host}",
@@ -288,7 +298,7 @@ KNOWN_ISSUES = of(
         observation="Vault has no OIDC or JWT auth method.",
         cause="The bootstrap skipped it because the identity provider was unavailable.",
         remediation="Enable the OIDC auth method, and make the bootstrap fail if it cannot do so.",
-        matches=_no_oidc_mount,
+        matches=_lacks_oidc_mount,
         object="Application vault",
         about=("secrets/vault", "identity/*", "vault-auth-method"),
         unproven="The lab bootstrap fails if it cannot enable the auth method, and no fault disables it.",

@@ -18,52 +18,65 @@ from clusterspec.probes.web.ingresses import Ingress, IngressClass
 from clusterspec.probes.web.sessions import Announced
 
 
-def _no_default(evidence: Evidence) -> bool:
+def _lacks_default_class(evidence: Evidence) -> bool:
     snapshot = evidence.snapshot(Observations)
     classes = evidence.facts(IngressClass) or (value_or(snapshot.classes, ()) if snapshot else ())
-    return bool(classes) and not any(each.default for each in classes)
+    return bool(classes) and not any(ingress_class.default for ingress_class in classes)
 
 
-def _without_secret(evidence: Evidence) -> dict[str, str]:
+def _find_missing_tls_secrets(evidence: Evidence) -> dict[str, str]:
     """Return, for each host, the TLS Secret that is missing and that no Certificate will create."""
-    snapshot, issued = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
-    every = value_or(issued.certificates, ()) if issued else ()
+    snapshot, certificate_snapshot = (
+        evidence.snapshot(Observations),
+        evidence.snapshot(certificates.Observations),
+    )
+    resources = value_or(certificate_snapshot.certificates, ()) if certificate_snapshot else ()
     # Also match by host, because fields named "secret" are redacted in the evidence. A Certificate whose Secret is
     # missing is not Ready.
-    awaited = {host for each in every if not each.ready for host in each.names}
-    made = {f"{each.namespace}/{each.secret}" for each in every}
+    pending_hosts = {host for certificate in resources if not certificate.ready for host in certificate.names}
+    managed_secrets = {f"{certificate.namespace}/{certificate.secret}" for certificate in resources}
     missing = value_or(snapshot.without_secret, dict[str, str]()) if snapshot else dict[str, str]()
-    return {host: secret for host, secret in missing.items() if secret not in made and host not in awaited}
+    return {
+        host: secret
+        for host, secret in missing.items()
+        if secret not in managed_secrets and host not in pending_hosts
+    }
 
 
-def _without_tls(evidence: Evidence) -> list[Ingress]:
+def _find_ingresses_without_tls(evidence: Evidence) -> list[Ingress]:
     """Return the observed Ingresses that have a host without TLS."""
-    return [each for each in evidence.facts(Ingress) if not all(map(each.covers, each.hosts))]
+    return [ingress for ingress in evidence.facts(Ingress) if not all(map(ingress.covers, ingress.hosts))]
 
 
-def _is_of_matrix(ingress: Ingress) -> bool:
+def _is_matrix_ingress(ingress: Ingress) -> bool:
     return any(ingress.routes(host, "/_matrix/client") for host in ingress.rootless)
 
 
-def _without_root(evidence: Evidence) -> list[Ingress]:
+def _find_ingresses_without_root(evidence: Evidence) -> list[Ingress]:
     """Return the observed Ingresses with a host for which nothing routes "/". Matrix servers do not need that path."""
-    found = [each for each in evidence.facts(Ingress) if not _is_of_matrix(each)]
-    rooted = {host for each in found for host in each.hosts if host not in each.rootless}
-    return [each for each in found if {*each.rootless} - rooted]
+    ingresses = [ingress for ingress in evidence.facts(Ingress) if not _is_matrix_ingress(ingress)]
+    hosts_with_root = {
+        host for ingress in ingresses for host in ingress.hosts if host not in ingress.rootless
+    }
+    return [ingress for ingress in ingresses if {*ingress.rootless} - hosts_with_root]
 
 
-def _twice(evidence: Evidence) -> list[Ingress]:
+def _find_duplicate_paths(evidence: Evidence) -> list[Ingress]:
     """Return the Ingresses that share a host and path with another rule."""
-    found = {(each.namespace, each.name): each for each in evidence.facts(Ingress)}.values()
-    paths = [path for each in found for path in each.paths]
-    return [each for each in found if any(paths.count(path) > 1 for path in each.paths)]
+    ingresses = {(ingress.namespace, ingress.name): ingress for ingress in evidence.facts(Ingress)}.values()
+    paths = [path for ingress in ingresses for path in ingress.paths]
+    return [ingress for ingress in ingresses if any(paths.count(path) > 1 for path in ingress.paths)]
 
 
-def _limited(evidence: Evidence) -> list[Ingress]:
+def _find_size_limited_ingresses(evidence: Evidence) -> list[Ingress]:
     """Return the Ingresses of the hosts that rejected a request as too large."""
-    hosts = {host for host, answer in evidence.named(Announced).items() if answer.too_large}
+    hosts = {host for host, upload in evidence.named(Announced).items() if upload.too_large}
     snapshot = evidence.snapshot(Observations)
-    return [each for each in (value_or(snapshot.ingresses, ()) if snapshot else ()) if hosts & {*each.hosts}]
+    return [
+        ingress
+        for ingress in (value_or(snapshot.ingresses, ()) if snapshot else ())
+        if hosts & {*ingress.hosts}
+    ]
 
 
 KNOWN_ISSUES = of(
@@ -73,9 +86,9 @@ KNOWN_ISSUES = of(
         symptom="Browsers reject one website: it has the ingress controller's default certificate.",
         cause="An Ingress refers to this TLS Secret, but it does not exist and no Certificate creates it.",
         remediation="Correct secretName in spec.tls of the Ingress, or create a Certificate for that Secret.",
-        finds=lambda evidence: _without_secret(evidence).values(),
+        finds=lambda evidence: _find_missing_tls_secrets(evidence).values(),
         object="Secret *",
-        closes=lambda evidence: frozenset(_without_secret(evidence)),
+        closes=lambda evidence: frozenset(_find_missing_tls_secrets(evidence)),
         reproduce="clusterspec lab run --profile conformance --fault tls_secret_missing",
     ),
     KnownIssue(
@@ -83,7 +96,7 @@ KNOWN_ISSUES = of(
         symptom="A new Ingress without a class never gets an address.",
         cause="No IngressClass is annotated as the default.",
         remediation='Annotate the class with ingressclass.kubernetes.io/is-default-class: "true".',
-        matches=_no_default,
+        matches=_lacks_default_class,
         object="IngressClass {ingress.class_name}",
         reproduce="clusterspec lab run --profile conformance --fault ingress_class_not_default",
     ),
@@ -92,7 +105,7 @@ KNOWN_ISSUES = of(
         symptom="A website presents the ingress controller's default certificate.",
         cause="A host of the Ingress is not listed in spec.tls.",
         remediation="Add the host and its certificate Secret to spec.tls.",
-        finds=_without_tls,
+        finds=_find_ingresses_without_tls,
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault website_without_tls",
     ),
@@ -101,7 +114,7 @@ KNOWN_ISSUES = of(
         symptom="A website presents the correct certificate, but returns HTTP 404 like an unknown host.",
         cause='No Ingress for this host has the path "/".',
         remediation=issue_rules.INGRESS_WITHOUT_ROOT_PATH.remediation,
-        finds=_without_root,
+        finds=_find_ingresses_without_root,
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault website_without_root",
     ),
@@ -110,7 +123,7 @@ KNOWN_ISSUES = of(
         symptom="A website sometimes serves a different application, or ignores changes to its Ingress.",
         cause="More than one Ingress rule has the same host and path.",
         remediation="Take the path out of the Ingress that is not meant to serve it.",
-        finds=_twice,
+        finds=_find_duplicate_paths,
         reasons=(ERROR_ANSWER.reason, HOST_CLAIMED_TWICE.reason),
         reproduce="clusterspec lab run --profile conformance --fault same_path_twice",
     ),
@@ -122,7 +135,7 @@ KNOWN_ISSUES = of(
             "the VPS."
         ),
         remediation="Require a login for the website first, then remove the IP allowlist.",
-        finds=among(Ingress, lambda each: each.filtered),
+        finds=among(Ingress, lambda ingress: ingress.filtered),
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault clients_filtered",
     ),
@@ -132,8 +145,8 @@ KNOWN_ISSUES = of(
         observation="The website rejected an upload as too large (HTTP 413).",
         cause="The ingress controller limits the request body size.",
         remediation="Raise nginx.ingress.kubernetes.io/proxy-body-size on the Ingress.",
-        matches=lambda evidence: any(each.too_large for each in evidence.facts(Announced)),
-        finds=_limited,
+        matches=lambda evidence: any(upload.too_large for upload in evidence.facts(Announced)),
+        finds=_find_size_limited_ingresses,
         reproduce="clusterspec lab run --profile conformance --fault uploads_limited",
     ),
     inspection="Run `kubectl get ingresses,ingressclasses,certificates -A`.",

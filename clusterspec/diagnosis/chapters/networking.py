@@ -47,34 +47,42 @@ class Observations:
     workloads: tuple[Workload, ...] | Unavailable
 
 
-def _plan(context: Context) -> Plan:
+def _read_plan(context: Context) -> Plan:
     inventory = context.inventory
     return Plan(
         pools=tuple(
-            AddressPool(each.name, tuple(map(str, each.addresses)), each.auto_assign)
-            for each in inventory.pools
+            AddressPool(pool.name, tuple(map(str, pool.addresses)), pool.auto_assign)
+            for pool in inventory.pools
         ),
         route=inventory.routes.advertised,
         interface=inventory.node.interface,
-        controlplanes=frozenset(each.name for each in inventory.controlplanes),
-        workers=frozenset(each.name for each in inventory.workers),
+        controlplanes=frozenset(node.name for node in inventory.controlplanes),
+        workers=frozenset(node.name for node in inventory.workers),
     )
 
 
-def _hops(context: Context) -> Mapping[str, Mapping[str, Hop | NoRoute]]:
+def _probe_pod_routes(context: Context) -> Mapping[str, Mapping[str, Hop | NoRoute]]:
     ranges = context.ask(pod_ranges)
-    names = {str(IPv4Network(own[0], strict=False)[1]): name for name, own in ranges.items() if own}
-    hops = on_each_node(context, lambda name: routes.hops(context.on_node(name), names, timeout=ON_NODE))
+    node_by_address = {
+        str(IPv4Network(cidrs[0], strict=False)[1]): name for name, cidrs in ranges.items() if cidrs
+    }
+    hops = on_each_node(
+        context, lambda name: routes.hops(context.on_node(name), node_by_address, timeout=ON_NODE)
+    )
     return {
-        name: {names[address]: hop for address, hop in each.items() if names[address] != name}
-        for name, each in hops.items()
+        name: {
+            node_by_address[address]: hop
+            for address, hop in node_hops.items()
+            if node_by_address[address] != name
+        }
+        for name, node_hops in hops.items()
     }
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _plan,
+    "plan": _read_plan,
     "pools": lambda context: context.ask(metallb.address_pools),
     "advertisements": lambda context: context.ask(metallb.advertisements),
-    "hops": _hops,
+    "hops": _probe_pod_routes,
     "workloads": lambda context: context.workloads_called(*SPEAKERS, *DNS, *CNI),
 }

@@ -22,103 +22,124 @@ from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import TimedOut
 
 PROXY = "kube-proxy"
-_loops = on(dns.Observations, lambda snapshot: value_or(snapshot.loops, otherwise=False))
+_has_dns_loop = on(dns.Observations, lambda snapshot: value_or(snapshot.loops, otherwise=False))
 
 
-def _hops(snapshot: Observations) -> list[Hop | NoRoute]:
-    return [hop for found in value_or(snapshot.hops, {}).values() for hop in found.values()]
+def _list_hops(snapshot: Observations) -> list[Hop | NoRoute]:
+    return [hop for node_hops in value_or(snapshot.hops, {}).values() for hop in node_hops.values()]
 
 
-def _no_hop(snapshot: Observations) -> list[str]:
+def _find_nodes_without_route(snapshot: Observations) -> list[str]:
     """Return the nodes that have no route to the pods of another node."""
     hops = value_or(snapshot.hops, {}).items()
-    return [name for name, found in hops if any(isinstance(each, NoRoute) for each in found.values())]
+    return [name for name, node_hops in hops if any(isinstance(hop, NoRoute) for hop in node_hops.values())]
 
 
-def _unreachable_for_apiserver(snapshot: Observations) -> bool:
+def _are_pods_unreachable_from_api(snapshot: Observations) -> bool:
     """No control-plane node has a route to the pods of some worker."""
     plan = value_or(snapshot.plan, None)
     if plan is None:
         return False
-    asked = [found for name, found in value_or(snapshot.hops, {}).items() if name in plan.controlplanes]
-    return bool(asked) and any(
-        all(isinstance(found.get(worker), NoRoute) for found in asked) for worker in plan.workers
+    control_plane_hops = [
+        node_hops for name, node_hops in value_or(snapshot.hops, {}).items() if name in plan.controlplanes
+    ]
+    return bool(control_plane_hops) and any(
+        all(isinstance(node_hops.get(worker), NoRoute) for node_hops in control_plane_hops)
+        for worker in plan.workers
     )
 
 
-def _programs(evidence: Evidence) -> list[NodeService]:
+def _list_node_services(evidence: Evidence) -> list[NodeService]:
     """Return the services of the powered-on nodes, from the snapshot and from the scenario's observations."""
     machines = evidence.snapshot(nodes.Observations)
     if machines is None:
         return [*evidence.facts(NodeService)]
-    found = (own for name, own in value_or(machines.programs, {}).items() if name not in machines.off)
+    services_by_node = (
+        services for name, services in value_or(machines.programs, {}).items() if name not in machines.off
+    )
     observed = () if machines.off else evidence.facts(NodeService)
-    return [*observed, *(each for one in found for each in one)]
+    return [*observed, *(service for services in services_by_node for service in services)]
 
 
-def _no_proxy(evidence: Evidence) -> bool:
+def _is_kube_proxy_down(evidence: Evidence) -> bool:
     """kube-proxy is down on some node."""
-    return any(each.name == PROXY and each.state is not ServiceState.RUNNING for each in _programs(evidence))
+    return any(
+        service.name == PROXY and service.state is not ServiceState.RUNNING
+        for service in _list_node_services(evidence)
+    )
 
 
-def _no_dns(snapshot: Observations) -> bool:
+def _is_dns_down(snapshot: Observations) -> bool:
     """The Deployment of cluster DNS has no ready pod."""
-    return any(each.name in DNS and each.ready == 0 for each in value_or(snapshot.workloads, ()))
+    return any(workload.name in DNS and workload.ready == 0 for workload in value_or(snapshot.workloads, ()))
 
 
-def _no_speaker(snapshot: Observations) -> bool:
+def _are_speakers_down(snapshot: Observations) -> bool:
     """No speaker of MetalLB is ready."""
-    return any(each.name in SPEAKERS and each.ready == 0 for each in value_or(snapshot.workloads, ()))
+    return any(
+        workload.name in SPEAKERS and workload.ready == 0 for workload in value_or(snapshot.workloads, ())
+    )
 
 
-def _wrong_interface(snapshot: Observations) -> list[str]:
+def _find_wrong_interfaces(snapshot: Observations) -> list[str]:
     """Return the L2Advertisements whose interface list omits the nodes' interface."""
-    plan, found = value_or(snapshot.plan, None), value_or(snapshot.advertisements, ())
-    return [each.name for each in found if plan and each.interfaces and plan.interface not in each.interfaces]
+    plan, advertisements = value_or(snapshot.plan, None), value_or(snapshot.advertisements, ())
+    return [
+        advertisement.name
+        for advertisement in advertisements
+        if plan and advertisement.interfaces and plan.interface not in advertisement.interfaces
+    ]
 
 
-def _filtered(evidence: Evidence) -> bool:
+def _is_traffic_filtered(evidence: Evidence) -> bool:
     """Return whether a request timed out although pod routes, kube-proxy, DNS and MetalLB are all healthy."""
     snapshot = evidence.snapshot(Observations)
     if snapshot is None or not evidence.facts(TimedOut):
         return False
-    hops = _hops(snapshot)
-    routed = bool(hops) and all(isinstance(each, Hop) for each in hops)
-    by_a_service = (
-        _no_proxy(evidence) or _no_dns(snapshot) or _no_speaker(snapshot) or _wrong_interface(snapshot)
+    hops = _list_hops(snapshot)
+    routed = bool(hops) and all(isinstance(hop, Hop) for hop in hops)
+    has_component_failure = (
+        _is_kube_proxy_down(evidence)
+        or _is_dns_down(snapshot)
+        or _are_speakers_down(snapshot)
+        or _find_wrong_interfaces(snapshot)
     )
-    return routed and not by_a_service and not _loops(evidence)
+    return routed and not has_component_failure and not _has_dns_loop(evidence)
 
 
-def _outside_route(snapshot: Observations) -> list[str]:
+def _find_pools_outside_route(snapshot: Observations) -> list[str]:
     """Return the pools that have addresses outside the advertised route."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
     return [
-        each.name for each in pools for ends in each.ranges for end in ends if plan and end not in plan.route
+        pool.name
+        for pool in pools
+        for bounds in pool.ranges
+        for bound in bounds
+        if plan and bound not in plan.route
     ]
 
 
-def _drifted(snapshot: Observations) -> list[str]:
+def _find_drifted_pools(snapshot: Observations) -> list[str]:
     """Return the pools that differ from the inventory, provided that all pools are inside the advertised route."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
-    if plan is None or not pools or _outside_route(snapshot):
+    if plan is None or not pools or _find_pools_outside_route(snapshot):
         return []
-    found, planned = ({each.name: each.ranges for each in one} for one in (pools, plan.pools))
-    return [name for name in found | planned if found.get(name) != planned.get(name)]
+    actual, planned = ({pool.name: pool.ranges for pool in pool_list} for pool_list in (pools, plan.pools))
+    return [name for name in actual | planned if actual.get(name) != planned.get(name)]
 
 
-def _wrong_assignment(snapshot: Observations) -> list[str]:
+def _find_wrong_auto_assign(snapshot: Observations) -> list[str]:
     """Return the pools whose autoAssign setting differs from the inventory."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
-    planned = {each.name: each.auto_assign for each in plan.pools} if plan else {}
-    return [each.name for each in pools if each.auto_assign is not planned.get(each.name, each.auto_assign)]
+    planned = {pool.name: pool.auto_assign for pool in plan.pools} if plan else {}
+    return [pool.name for pool in pools if pool.auto_assign is not planned.get(pool.name, pool.auto_assign)]
 
 
-def _pod_cidr_outside(snapshot: nodes.Observations) -> list[str]:
+def _find_wrong_pod_cidrs(snapshot: nodes.Observations) -> list[str]:
     """Return the nodes whose pod CIDR is outside the pod network."""
-    plan, found = value_or(snapshot.plan, None), value_or(snapshot.nodes, ())
-    ranges = {each.name: nodes.pod_range(each) for each in found}
-    return [name for name, one in ranges.items() if plan and one and not one.subnet_of(plan.pod_network)]
+    plan, cluster_nodes = value_or(snapshot.plan, None), value_or(snapshot.nodes, ())
+    ranges = {node.name: nodes.pod_range(node) for node in cluster_nodes}
+    return [name for name, cidr in ranges.items() if plan and cidr and not cidr.subnet_of(plan.pod_network)]
 
 
 KNOWN_ISSUES = of(
@@ -129,7 +150,7 @@ KNOWN_ISSUES = of(
         observation="The node has no route to the pods of another node.",
         cause="The CNI agent is down, or another program deleted the route.",
         remediation=issue_rules.POD_ROUTE_MISSING.remediation,
-        finds=within(Observations, _no_hop),
+        finds=within(Observations, _find_nodes_without_route),
         object="Node *",
         about=("networking/cni",),
         reproduce="clusterspec lab run --profile conformance --fault pod_route_missing",
@@ -139,7 +160,7 @@ KNOWN_ISSUES = of(
         symptom="Webhooks time out and aggregated APIs are unavailable, although pods reach each other.",
         cause="No control-plane node has a route to the pods of one of the workers.",
         remediation="Route host traffic to pods; in Cilium by hostLegacyRouting, endpointRoutes and socketLB.",
-        matches=on(Observations, _unreachable_for_apiserver),
+        matches=on(Observations, _are_pods_unreachable_from_api),
         object="PodNetwork {cluster.pod_network}",
         about=(
             "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
@@ -153,7 +174,7 @@ KNOWN_ISSUES = of(
         observation="A request to a pod timed out, although all pod routes exist.",
         cause="A NetworkPolicy or a stale firewall rule on a node drops the traffic.",
         remediation="Read the packet counters of the node's rules (iptables, nft, the CNI's policies).",
-        matches=_filtered,
+        matches=_is_traffic_filtered,
         object="PodNetwork {cluster.pod_network}",
         about=(
             "pod-to-pod[a pod on the first worker, second worker]",
@@ -172,7 +193,7 @@ KNOWN_ISSUES = of(
             "Check cluster.pod_network in the inventory. Only if it is right, drain the node, delete the Node "
             "object, and let it register again."
         ),
-        finds=within(nodes.Observations, _pod_cidr_outside),
+        finds=within(nodes.Observations, _find_wrong_pod_cidrs),
         object="Node *",
         about=("networking/cni",),
         reproduce="clusterspec lab run --profile conformance --fault pod_range_outside",
@@ -182,7 +203,7 @@ KNOWN_ISSUES = of(
         symptom="Cluster IPs and NodePorts do not work on a node, although pod IPs do.",
         cause="kube-proxy is not running on at least one node.",
         remediation="Run kube-proxy, or the CNI's replacement, on every node.",
-        matches=_no_proxy,
+        matches=_is_kube_proxy_down,
         object="NodeService kube-proxy",
         reproduce="clusterspec lab run --profile conformance --fault kube_proxy_stopped",
     ),
@@ -195,7 +216,7 @@ KNOWN_ISSUES = of(
             "not delete them. Then remove them from Git."
         ),
         matches=contradicted,
-        finds=among(Object, lambda each: each.gitops),
+        finds=among(Object, lambda resource: resource.gitops),
         object="*",
         about=("decision-cni-by-terraform",),
         reproduce="clusterspec lab run --profile conformance --fault cni_owned_by_gitops",
@@ -209,7 +230,7 @@ KNOWN_ISSUES = of(
         ),
         remediation="Add the nodes' interface to the L2Advertisement.",
         inspection="Run `{describe}`, and compare its interfaces with `ip link` on a node.",
-        finds=within(Observations, _wrong_interface),
+        finds=within(Observations, _find_wrong_interfaces),
         object="L2Advertisement {services.metallb.namespace}/*",
         reproduce="clusterspec lab run --profile conformance --fault announced_on_no_card",
     ),
@@ -219,7 +240,7 @@ KNOWN_ISSUES = of(
         cause="The name or the ranges of the address pool differ from the inventory.",
         remediation="Set the pool's ranges to match the inventory, or correct the inventory.",
         matches=contradicted_in("ranges"),
-        finds=within(Observations, _drifted),
+        finds=within(Observations, _find_drifted_pools),
         about=("decision-pools-exact",),
         reproduce="clusterspec lab run --profile conformance --fault pool_changed",
     ),
@@ -229,7 +250,7 @@ KNOWN_ISSUES = of(
         cause="The pool contains addresses outside the advertised tailnet route.",
         remediation="Advertise a network that covers all pools, or shrink the pool.",
         matches=contradicted,
-        finds=within(Observations, _outside_route),
+        finds=within(Observations, _find_pools_outside_route),
         about=("decision-routes-cover-pools",),
         reproduce="clusterspec lab run --profile conformance --fault pool_outgrown",
     ),
@@ -239,7 +260,7 @@ KNOWN_ISSUES = of(
         cause="The autoAssign setting of the pool differs from the inventory.",
         remediation="Set autoAssign to match the inventory: false for reserved pools, true for the shared pool.",
         matches=contradicted_in("auto-assign"),
-        finds=within(Observations, _wrong_assignment),
+        finds=within(Observations, _find_wrong_auto_assign),
         about=("decision-pools-exact",),
         reproduce="clusterspec lab run --profile conformance --fault reserved_pools_given_away",
     ),
@@ -249,7 +270,7 @@ KNOWN_ISSUES = of(
         cause="The cluster DNS forwards queries for public names to itself.",
         remediation=issue_rules.DNS_FORWARDING_LOOP.remediation,
         inspection="Run `{describe}`, and read the log of the cluster DNS.",
-        matches=_loops,
+        matches=_has_dns_loop,
         object="ConfigMap {services.coredns.namespace}/coredns",
         reproduce="clusterspec lab run --profile conformance --fault cluster_dns_asks_itself",
     ),

@@ -80,52 +80,69 @@ class Observations:
     def pairs(self) -> tuple[tuple[Planned, Node], ...]:
         """Each inventory node that exists in the cluster, paired with its Node object."""
         plan = value_or(self.plan, None)
-        known = {each.name: each for each in value_or(self.nodes, ())}
-        return tuple((each, known[each.name]) for each in plan.nodes if each.name in known) if plan else ()
+        nodes_by_name = {cluster_node.name: cluster_node for cluster_node in value_or(self.nodes, ())}
+        return (
+            tuple(
+                (planned_node, nodes_by_name[planned_node.name])
+                for planned_node in plan.nodes
+                if planned_node.name in nodes_by_name
+            )
+            if plan
+            else ()
+        )
 
     @property
     def complete(self) -> bool:
         """Whether the cluster has exactly the nodes in the inventory."""
-        plan, names = value_or(self.plan, None), {each.name for each in value_or(self.nodes, ())}
-        return plan is not None and names == {each.name for each in plan.nodes}
+        plan, names = (
+            value_or(self.plan, None),
+            {cluster_node.name for cluster_node in value_or(self.nodes, ())},
+        )
+        return plan is not None and names == {planned_node.name for planned_node in plan.nodes}
 
     @property
     def off(self) -> frozenset[str]:
         """The nodes that have stopped reporting and are unreachable. A node that reports NotReady is still on."""
         kubelets = value_or(self.kubelets, {})
-        lost = (each.name for each in value_or(self.nodes, ()) if ready(each) == UNKNOWN)
+        lost = (
+            cluster_node.name for cluster_node in value_or(self.nodes, ()) if ready(cluster_node) == UNKNOWN
+        )
         return frozenset(name for name in lost if isinstance(kubelets.get(name), TimedOut | Unreachable))
 
     def program(self, host: str, name: str) -> NodeService | None:
         """Return a service of a node by its name; None if it was not seen."""
-        return next((each for each in value_or(self.programs, {}).get(host, ()) if each.name == name), None)
+        return next(
+            (service for service in value_or(self.programs, {}).get(host, ()) if service.name == name), None
+        )
 
 
-def ready(one: Node) -> str:
+def ready(cluster_node: Node) -> str:
     """Return the status of a node's condition Ready; `UNKNOWN` without one."""
-    return next((each.status for each in one.conditions if each.type == "Ready"), UNKNOWN)
+    return next(
+        (condition.status for condition in cluster_node.conditions if condition.type == "Ready"), UNKNOWN
+    )
 
 
-def pod_range(one: Node) -> IPv4Network | None:
+def pod_range(cluster_node: Node) -> IPv4Network | None:
     """Return the IPv4 pod CIDR of a node; None without one."""
     with contextlib.suppress(ValueError):
-        return IPv4Network(one.pod_cidr)
+        return IPv4Network(cluster_node.pod_cidr)
     return None
 
 
-def on_each_node(context: Context, ask: Callable[[str], T]) -> Mapping[str, T]:
+def on_each_node(context: Context, probe: Callable[[str], T]) -> Mapping[str, T]:
     """Call a probe concurrently for every inventory node. Nodes that do not respond are omitted."""
 
-    def tried(name: str) -> tuple[T, ...]:
+    def try_probe(name: str) -> tuple[T, ...]:
         with contextlib.suppress(CannotObserve, LookupError, OSError):
-            return (ask(name),)
+            return (probe(name),)
         return ()
 
-    answers = at_once(tried, [each.name for each in context.inventory.nodes])
-    return {name: answer for name, found in answers.items() for answer in found}
+    values_by_node = at_once(try_probe, [planned_node.name for planned_node in context.inventory.nodes])
+    return {name: value for name, values in values_by_node.items() for value in values}
 
 
-def _plan(context: Context) -> Plan:
+def _read_plan(context: Context) -> Plan:
     inventory = context.inventory
     return Plan(
         nodes=tuple(inventory.nodes),
@@ -137,25 +154,25 @@ def _plan(context: Context) -> Plan:
     )
 
 
-def _kubelets(context: Context) -> Mapping[str, Kubelet]:
+def _probe_kubelets(context: Context) -> Mapping[str, Kubelet]:
     workstation = context.vantages["workstation"]
-    addresses = {each.name: str(each.address) for each in context.inventory.nodes}
+    addresses = {planned_node.name: str(planned_node.address) for planned_node in context.inventory.nodes}
 
-    def ask(name: str) -> Kubelet:
-        place = addresses[name]
-        reply = anonymous.get(workstation, f"https://{place}:{KUBELET_PORT}/pods", timeout=QUICK)
+    def probe_kubelet(name: str) -> Kubelet:
+        address = addresses[name]
+        reply = anonymous.get(workstation, f"https://{address}:{KUBELET_PORT}/pods", timeout=QUICK)
         if isinstance(reply, Response):
             return replace(reply, body=b"", headers={})
         # For a process that hangs, the kernel still accepts connections; a machine that is off does not.
-        return tcp.connect(workstation, place, KUBELET_PORT, QUICK)
+        return tcp.connect(workstation, address, KUBELET_PORT, QUICK)
 
-    return at_once(ask, addresses)
+    return at_once(probe_kubelet, addresses)
 
 
-def _programs(context: Context) -> Mapping[str, tuple[NodeService, ...]]:
-    planned = {each.name: str(each.address) for each in context.inventory.nodes}
+def _collect_node_services(context: Context) -> Mapping[str, tuple[NodeService, ...]]:
+    planned = {planned_node.name: str(planned_node.address) for planned_node in context.inventory.nodes}
     if context.programs is not None:
-        return {name: found for name, found in context.programs().items() if name in planned}
+        return {name: services for name, services in context.programs().items() if name in planned}
     configuration = context.inventory.credentials.get("talosconfig")
     file = configuration.file if configuration else None
     if configuration and configuration.command:
@@ -164,15 +181,15 @@ def _programs(context: Context) -> Mapping[str, tuple[NodeService, ...]]:
         raise LookupError("the inventory has no file for the credential talosconfig")
     host = node.shell_host(context.vantages["workstation"], timeout=ON_NODE)
 
-    def ask(name: str) -> tuple[NodeService, ...]:
+    def read_services(name: str) -> tuple[NodeService, ...]:
         with contextlib.suppress(CannotObserve):
             return node.services(host, "talos", node=planned[name], talosconfig=file)
         return ()
 
-    return {name: found for name, found in at_once(ask, planned).items() if found}
+    return {name: services for name, services in at_once(read_services, planned).items() if services}
 
 
-def _optional(context: Context) -> frozenset[str]:
+def _find_optional_nodes(context: Context) -> frozenset[str]:
     selectors = context.inventory.cluster.optional_nodes
     items = context.api().list("the nodes", "/api/v1/nodes") if selectors else ()
     by_name = {str(item["metadata"]["name"]): item for item in items}
@@ -180,13 +197,13 @@ def _optional(context: Context) -> frozenset[str]:
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _plan,
+    "plan": _read_plan,
     "nodes": lambda context: context.ask(kubernetes.nodes),
-    "kubelets": _kubelets,
-    "programs": _programs,
+    "kubelets": _probe_kubelets,
+    "programs": _collect_node_services,
     "interfaces": lambda context: on_each_node(
         context, lambda name: node.interfaces(node.shell_host(context.on_node(name), timeout=ON_NODE))
     ),
     "clocks": lambda context: on_each_node(context, partial(node.rough_clock, context.api())),
-    "optional": _optional,
+    "optional": _find_optional_nodes,
 }

@@ -26,33 +26,33 @@ from clusterspec.probes.web.http import Response
 UNAUTHORIZED = 401
 ROLE = "control-plane"
 PASSING = frozenset(
-    f"node.kubernetes.io/{why}=:NoSchedule"
-    for why in ("unschedulable", "disk-pressure", "memory-pressure", "pid-pressure")
+    f"node.kubernetes.io/{reason}=:NoSchedule"
+    for reason in ("unschedulable", "disk-pressure", "memory-pressure", "pid-pressure")
 )
 """Temporary taints that Kubernetes manages itself, for example on cordoned nodes."""
 FORBIDDEN = "SysctlForbidden"
 MINUTE = 60
 
 
-def _not_ready(snapshot: Observations) -> set[str]:
-    return {each.name for each in value_or(snapshot.nodes, ()) if ready(each) != READY}
+def _find_unready_nodes(snapshot: Observations) -> set[str]:
+    return {node.name for node in value_or(snapshot.nodes, ()) if ready(node) != READY}
 
 
-def _powered_off(snapshot: Observations) -> list[str]:
+def _find_powered_off_nodes(snapshot: Observations) -> list[str]:
     """Return the powered-off nodes. Optional nodes, such as laptops, are skipped so they do not mask other causes."""
     return sorted(snapshot.off - value_or(snapshot.optional, frozenset[str]()))
 
 
-def _hangs(snapshot: Observations) -> list[str]:
+def _find_hung_kubelets(snapshot: Observations) -> list[str]:
     """Return the NotReady nodes whose kubelet accepts connections but does not respond."""
     kubelets = value_or(snapshot.kubelets, {})
-    return sorted(name for name in _not_ready(snapshot) if isinstance(kubelets.get(name), Connected))
+    return sorted(name for name in _find_unready_nodes(snapshot) if isinstance(kubelets.get(name), Connected))
 
 
-def _reaches_a_kubelet(snapshot: Observations) -> bool:
+def _can_reach_any_kubelet(snapshot: Observations) -> bool:
     """Return whether any kubelet is reachable. If none is, a firewall may be blocking the port on all nodes."""
     return any(
-        isinstance(answer, Response | Connected) for answer in value_or(snapshot.kubelets, {}).values()
+        isinstance(response, Response | Connected) for response in value_or(snapshot.kubelets, {}).values()
     )
 
 
@@ -61,20 +61,20 @@ def _kubelet_is_stopped(snapshot: Observations, name: str) -> bool:
     return service is not None and service.state is not ServiceState.RUNNING
 
 
-def _undead(snapshot: Observations) -> list[str]:
+def _find_ready_nodes_without_kubelet(snapshot: Observations) -> list[str]:
     """Return the Ready nodes whose kubelet is stopped, or refuses connections that other kubelets accept."""
     kubelets = value_or(snapshot.kubelets, {})
 
     def is_gone(name: str) -> bool:
         if snapshot.program(name, "kubelet"):
             return _kubelet_is_stopped(snapshot, name)
-        return isinstance(kubelets.get(name), Refused) and _reaches_a_kubelet(snapshot)
+        return isinstance(kubelets.get(name), Refused) and _can_reach_any_kubelet(snapshot)
 
     return [node.name for node in value_or(snapshot.nodes, ()) if ready(node) == READY and is_gone(node.name)]
 
 
-def _undead_kubelets_are_stopped(snapshot: Observations) -> bool:
-    return all(_kubelet_is_stopped(snapshot, name) for name in _undead(snapshot))
+def _are_kubelets_confirmed_stopped(snapshot: Observations) -> bool:
+    return all(_kubelet_is_stopped(snapshot, name) for name in _find_ready_nodes_without_kubelet(snapshot))
 
 
 def _only_workers_are_cordoned(snapshot: Observations) -> bool:
@@ -85,106 +85,123 @@ def _only_workers_are_cordoned(snapshot: Observations) -> bool:
     return not any(node_roles.reserves(*mark) for mark in (*roles, *taints))
 
 
-def _open(evidence: Evidence) -> list[str]:
+def _find_anonymous_kubelets(evidence: Evidence) -> list[str]:
     """Return the kubelets that respond to an unauthenticated request with a status other than 401.
 
     The scenario's own responses are included, because the snapshot's request can time out on a busy node.
     """
-    answers = {name: each for name, each in evidence.named(Response).items() if each.port == KUBELET_PORT}
+    responses = {
+        name: response for name, response in evidence.named(Response).items() if response.port == KUBELET_PORT
+    }
     if snapshot := evidence.snapshot(Observations):
-        again = value_or(snapshot.kubelets, {}).items()
-        answers |= {name: each for name, each in again if isinstance(each, Response)}
-    return [name for name, each in answers.items() if each.status != UNAUTHORIZED]
+        snapshot_responses = value_or(snapshot.kubelets, {}).items()
+        responses |= {
+            name: response for name, response in snapshot_responses if isinstance(response, Response)
+        }
+    return [name for name, response in responses.items() if response.status != UNAUTHORIZED]
 
 
-def _other_addresses(snapshot: Observations) -> list[str]:
+def _find_address_mismatches(snapshot: Observations) -> list[str]:
     """Return the nodes whose registered address differs from the inventory."""
     return [node.name for planned, node in snapshot.pairs if node.ipv4 != (str(planned.address),)]
 
 
-def _second_address(snapshot: Observations) -> list[str]:
+def _find_extra_addresses(snapshot: Observations) -> list[str]:
     """Return the nodes with multiple IPv4 addresses on one interface, not counting the API VIP.
 
     The loopback interface is skipped because the Talos DNS cache adds an address to it.
     """
     vip = {plan.vip} if (plan := value_or(snapshot.plan, None)) else set[str]()
-    cards = ((name, each) for name, found in value_or(snapshot.interfaces, {}).items() for each in found)
-    return [name for name, each in cards if each.name != "lo" and len({*each.ipv4} - vip) > 1]
+    interfaces = (
+        (name, interface)
+        for name, node_interfaces in value_or(snapshot.interfaces, {}).items()
+        for interface in node_interfaces
+    )
+    return [
+        name for name, interface in interfaces if interface.name != "lo" and len({*interface.ipv4} - vip) > 1
+    ]
 
 
-def _without_role(snapshot: Observations) -> list[str]:
+def _find_role_mismatches(snapshot: Observations) -> list[str]:
     """Return the nodes whose role or taints differ from the inventory, provided that all nodes are Ready."""
-    if _not_ready(snapshot):
+    if _find_unready_nodes(snapshot):
         return []  # a NotReady node has other taints
     nodes = ((node, planned.role == CONTROLPLANE) for planned, node in snapshot.pairs)
     return [
-        node.name for node, leads in nodes if {ROLE in node.roles, bool({*node.taints} - PASSING)} != {leads}
+        node.name
+        for node, is_control_plane in nodes
+        if {ROLE in node.roles, bool({*node.taints} - PASSING)} != {is_control_plane}
     ]
 
 
-def _cordoned(snapshot: Observations) -> list[str]:
+def _find_cordoned_nodes(snapshot: Observations) -> list[str]:
     """Return the Ready nodes that are unschedulable."""
     return [
-        each.name for each in value_or(snapshot.nodes, ()) if ready(each) == READY and not each.schedulable
+        node.name for node in value_or(snapshot.nodes, ()) if ready(node) == READY and not node.schedulable
     ]
 
 
-def _other_version(snapshot: Observations) -> list[str]:
+def _find_version_mismatches(snapshot: Observations) -> list[str]:
     """Return the nodes whose kubelet version differs from the inventory."""
     plan = value_or(snapshot.plan, None)
     return [
-        each.name for each in value_or(snapshot.nodes, ()) if plan and each.kubelet_version != plan.version
+        node.name for node in value_or(snapshot.nodes, ()) if plan and node.kubelet_version != plan.version
     ]
 
 
-def _other_names(snapshot: Observations) -> list[str]:
+def _find_name_mismatches(snapshot: Observations) -> list[str]:
     """Return the nodes that exist only in the cluster or only in the inventory."""
-    plan, found = value_or(snapshot.plan, None), {each.name for each in value_or(snapshot.nodes, ())}
-    return sorted(found ^ {each.name for each in plan.nodes}) if plan and found else []
+    plan, actual_names = value_or(snapshot.plan, None), {node.name for node in value_or(snapshot.nodes, ())}
+    return sorted(actual_names ^ {node.name for node in plan.nodes}) if plan and actual_names else []
 
 
-def _clock_off(snapshot: Observations) -> list[str]:
+def _find_skewed_clocks(snapshot: Observations) -> list[str]:
     """Return the nodes whose clock is off by more than a minute."""
     clocks = value_or(snapshot.clocks, {}).items()
-    return [name for name, each in clocks if abs(each.seconds) - each.uncertainty > MINUTE]
+    return [name for name, offset in clocks if abs(offset.seconds) - offset.uncertainty > MINUTE]
 
 
-def _refused_sysctl(evidence: Evidence) -> list[str]:
+def _find_rejected_sysctls(evidence: Evidence) -> list[str]:
     """Return the nodes that rejected a pod with SysctlForbidden although the inventory allows its sysctls."""
     snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
-    refused = (each for each in evidence.facts(Pod) if each.sysctls and each.reason == FORBIDDEN)
-    return [each.node for each in refused if plan and {*each.sysctls} <= plan.sysctls]
+    refused = (pod for pod in evidence.facts(Pod) if pod.sysctls and pod.reason == FORBIDDEN)
+    return [pod.node for pod in refused if plan and {*pod.sysctls} <= plan.sysctls]
 
 
-def _allowed_sysctl(evidence: Evidence) -> list[str]:
+def _find_unexpected_sysctls(evidence: Evidence) -> list[str]:
     """Return the nodes that run a pod with a sysctl that the inventory does not allow."""
     snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
-    return [
-        each.node for each in evidence.facts(Pod) if plan and each.ready and {*each.sysctls} - plan.sysctls
-    ]
+    return [pod.node for pod in evidence.facts(Pod) if plan and pod.ready and {*pod.sysctls} - plan.sysctls]
 
 
-def _crashed(evidence: Evidence) -> list[NodeService]:
+def _find_restarted_services(evidence: Evidence) -> list[NodeService]:
     """Return the node services that were restarted, provided that all services are healthy now."""
-    programs = evidence.facts(NodeService)
-    return [each for each in programs if each.restarts] if all(each.well for each in programs) else []
+    services = evidence.facts(NodeService)
+    return (
+        [service for service in services if service.restarts]
+        if all(service.well for service in services)
+        else []
+    )
 
 
-def _pressure(snapshot: Observations) -> list[str]:
+def _find_nodes_under_pressure(snapshot: Observations) -> list[str]:
     """Return the Ready nodes that report a problem condition, such as DiskPressure."""
-    up = (each for each in value_or(snapshot.nodes, ()) if ready(each) == READY)
+    ready_nodes = (node for node in value_or(snapshot.nodes, ()) if ready(node) == READY)
     return [
-        each.name for each in up for one in each.conditions if one.type != "Ready" and one.status == "True"
+        node.name
+        for node in ready_nodes
+        for condition in node.conditions
+        if condition.type != "Ready" and condition.status == "True"
     ]
 
 
-def _resolves_by_itself(evidence: Evidence) -> list[str]:
+def _find_in_cluster_resolvers(evidence: Evidence) -> list[str]:
     """Return the nodes' DNS resolvers that are Services or pods inside the cluster."""
     snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
-    return [each.address for each in evidence.facts(Resolver) if plan and each.is_in(plan.own)]
+    return [resolver.address for resolver in evidence.facts(Resolver) if plan and resolver.is_in(plan.own)]
 
 
 KNOWN_ISSUES = of(
@@ -195,10 +212,10 @@ KNOWN_ISSUES = of(
         observation="The node has stopped reporting its status, and its address is unreachable.",
         cause="The machine has lost power or network, or its kernel crashed.",
         remediation=issue_rules.NODE_UNREACHABLE.remediation,
-        finds=within(Observations, _powered_off),
+        finds=within(Observations, _find_powered_off_nodes),
         about=("*", "ingress-node-lost"),
         underlies=True,
-        confirms=on(Observations, _reaches_a_kubelet),
+        confirms=on(Observations, _can_reach_any_kubelet),
         reproduce="clusterspec lab run --profile conformance --fault worker_powered_off",
     ),
     KnownIssue(
@@ -207,7 +224,7 @@ KNOWN_ISSUES = of(
         observation="The node is not Ready, and its kubelet accepts connections but does not respond.",
         cause="The kubelet is deadlocked or paused, or a disk has failed.",
         remediation=issue_rules.KUBELET_UNRESPONSIVE.remediation,
-        finds=within(Observations, _hangs),
+        finds=within(Observations, _find_hung_kubelets),
         about=("*",),
         underlies=True,
         reproduce="clusterspec lab run --profile conformance --fault kubelet_paused",
@@ -219,9 +236,9 @@ KNOWN_ISSUES = of(
         cause="After a containerd crash, an orphaned kubelet still renews the node's lease.",
         remediation=issue_rules.KUBELET_STOPPED.remediation,
         inspection="On {name}, check that the kubelet is running. A firewall may just be blocking the workstation.",
-        finds=within(Observations, _undead),
+        finds=within(Observations, _find_ready_nodes_without_kubelet),
         about=("*",),
-        confirms=on(Observations, _undead_kubelets_are_stopped),
+        confirms=on(Observations, _are_kubelets_confirmed_stopped),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_undead",
     ),
     KnownIssue(
@@ -230,7 +247,7 @@ KNOWN_ISSUES = of(
         observation="The kubelet did not reject an unauthenticated request with HTTP 401.",
         cause="Anonymous authentication is enabled.",
         remediation="Set authentication.anonymous.enabled: false and authorization.mode: Webhook.",
-        finds=_open,
+        finds=_find_anonymous_kubelets,
         reproduce="clusterspec lab run --profile conformance --fault kubelet_open",
     ),
     KnownIssue(
@@ -240,7 +257,7 @@ KNOWN_ISSUES = of(
         cause="The interface has both a static and a DHCP address, or an old address was not removed.",
         remediation="Remove the address that is not in the inventory, and disable DHCP on the interface.",
         matches=contradicted,
-        finds=within(Observations, _second_address),
+        finds=within(Observations, _find_extra_addresses),
         about=("decision-workers-without-dhcp",),
         reproduce="clusterspec lab run --profile conformance --fault extra_address_on_interface",
     ),
@@ -254,7 +271,7 @@ KNOWN_ISSUES = of(
             "If the inventory has the right address, restore the node's static configuration; else correct the "
             "inventory."
         ),
-        finds=within(Observations, _other_addresses),
+        finds=within(Observations, _find_address_mismatches),
         reproduce="clusterspec lab run --profile conformance --fault node_address_changed",
     ),
     KnownIssue(
@@ -262,7 +279,7 @@ KNOWN_ISSUES = of(
         symptom="New pods stay Pending although their node is Ready; running pods are not affected.",
         cause="The node is cordoned (spec.unschedulable).",
         remediation="Run `kubectl uncordon` for the node once its maintenance is finished.",
-        finds=within(Observations, _cordoned),
+        finds=within(Observations, _find_cordoned_nodes),
         confirms=on(Observations, _only_workers_are_cordoned),
         reproduce="clusterspec lab run --profile conformance --fault node_cordoned",
     ),
@@ -274,7 +291,7 @@ KNOWN_ISSUES = of(
             "Give the node the label and the taint of its role in the inventory, using `kubectl label` and `kubectl "
             "taint`."
         ),
-        finds=within(Observations, _without_role),
+        finds=within(Observations, _find_role_mismatches),
         reproduce="clusterspec lab run --profile conformance --fault node_role_missing",
     ),
     KnownIssue(
@@ -284,7 +301,7 @@ KNOWN_ISSUES = of(
         cause="An upgrade is incomplete, or the node booted an older image.",
         describes=messages.describe_kubelet_versions,
         remediation="Finish the upgrade of the node, or correct cluster.kubernetes_version in the inventory.",
-        finds=within(Observations, _other_version),
+        finds=within(Observations, _find_version_mismatches),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_of_another_version",
     ),
     KnownIssue(
@@ -295,7 +312,7 @@ KNOWN_ISSUES = of(
         remediation="Compare `kubectl get nodes` with the inventory: join a missing node, or correct the inventory.",
         inspection="Compare `kubectl get nodes` with the nodes of the inventory.",
         matches=contradicted,
-        finds=within(Observations, _other_names),
+        finds=within(Observations, _find_name_mismatches),
         about=("nodes/*", "decision-gates-count-nodes", "nodes-ready"),
         unproven="No fault adds a machine to the lab, or removes one from the API.",
     ),
@@ -306,7 +323,7 @@ KNOWN_ISSUES = of(
         cause="The time service is down or cannot reach its servers.",
         remediation="Start the time service; `talosctl time` shows the offset.",
         inspection="On {name}, compare the time with that of another machine.",
-        finds=within(Observations, _clock_off),
+        finds=within(Observations, _find_skewed_clocks),
         about=("identity/*", "nodes/*", "certificates/*"),
         unproven="All lab machines share the host's clock.",
     ),
@@ -318,7 +335,7 @@ KNOWN_ISSUES = of(
             "sysctls."
         ),
         remediation="Add the sysctls in node.unsafe_sysctls to allowedUnsafeSysctls on every kubelet.",
-        finds=_refused_sysctl,
+        finds=_find_rejected_sysctls,
         about=("powerdns-mtu-probing",),
         reproduce="clusterspec lab run --profile conformance --fault unsafe_sysctl_not_allowed",
     ),
@@ -328,7 +345,7 @@ KNOWN_ISSUES = of(
         observation="The node runs a pod with a sysctl that the inventory does not allow.",
         cause='allowedUnsafeSysctls contains a pattern such as "net.*".',
         remediation="List each permitted sysctl by name in allowedUnsafeSysctls.",
-        finds=_allowed_sysctl,
+        finds=_find_unexpected_sysctls,
         reproduce="clusterspec lab run --profile conformance --fault every_sysctl_allowed",
     ),
     KnownIssue(
@@ -337,7 +354,7 @@ KNOWN_ISSUES = of(
         observation="The service was restarted by its supervisor.",
         cause="The service crashed.",
         remediation="Read the service's log from before the restart.",
-        finds=_crashed,
+        finds=_find_restarted_services,
         object="NodeService *",
         reproduce="clusterspec lab run --profile bootstrap --fault program_crashed",
     ),
@@ -348,7 +365,7 @@ KNOWN_ISSUES = of(
         cause="The node is low on memory, disk space or process IDs.",
         describes=messages.describe_node_conditions,
         remediation="Free the resource: remove unused images and logs, or move a workload.",
-        finds=within(Observations, _pressure),
+        finds=within(Observations, _find_nodes_under_pressure),
         reproduce="clusterspec lab run --profile conformance --fault node_under_pressure",
     ),
     KnownIssue(
@@ -357,7 +374,8 @@ KNOWN_ISSUES = of(
         cause="The node has the label node.kubernetes.io/exclude-from-external-load-balancers.",
         remediation="Remove the label from the worker.",
         finds=within(
-            Observations, lambda found: [each for each in value_or(found.nodes, ()) if not each.balanced]
+            Observations,
+            lambda snapshot: [node for node in value_or(snapshot.nodes, ()) if not node.balanced],
         ),
         reproduce="clusterspec lab run --profile conformance --fault node_excluded",
     ),
@@ -377,7 +395,9 @@ KNOWN_ISSUES = of(
         cause="This DNS resolver of a node did not resolve a public hostname.",
         remediation="Correct the node's resolvers.",
         inspection="Read /etc/resolv.conf on the nodes, and query {name} for a public hostname from there.",
-        finds=lambda evidence: [each.address for each in evidence.facts(Resolver) if not each.works],
+        finds=lambda evidence: [
+            resolver.address for resolver in evidence.facts(Resolver) if not resolver.works
+        ],
         object="Resolver *",
         reproduce="clusterspec lab run --profile conformance --fault node_without_resolver",
     ),
@@ -387,7 +407,7 @@ KNOWN_ISSUES = of(
         cause="A node uses this DNS resolver, which runs inside the cluster.",
         remediation="Give every node a resolver outside the cluster, and restart the pods of the cluster DNS.",
         inspection="Read /etc/resolv.conf on the nodes, and query {name} for a public hostname from there.",
-        finds=_resolves_by_itself,
+        finds=_find_in_cluster_resolvers,
         object="Resolver *",
         underlies=True,
         reproduce="clusterspec lab run --profile conformance --fault resolver_in_cluster",

@@ -39,36 +39,36 @@ class Observations:
     at: datetime | Unavailable
 
 
-def _mirrored(context: Context) -> tuple[str, ...]:
+def _get_mirrored_registries(context: Context) -> tuple[str, ...]:
     if context.inventory.registry is None:
         raise LookupError("the inventory has no [registry]")
     return context.inventory.registry.mirrored
 
 
-def _mirrors(context: Context) -> Mapping[str, tuple[Mirror, ...] | Unavailable]:
-    def ask(node: str) -> tuple[Mirror, ...] | Unavailable:
+def _collect_mirrors(context: Context) -> Mapping[str, tuple[Mirror, ...] | Unavailable]:
+    def read_node_mirrors(node: str) -> tuple[Mirror, ...] | Unavailable:
         try:
             return mirrors.mirrors(context.on_node(node), timeout=ON_NODE)
         except (CannotObserve, LookupError) as error:  # one node that is off does not hide the others
             return Unavailable(str(error))
 
-    return at_once(ask, [each.name for each in context.inventory.nodes])
+    return at_once(read_node_mirrors, [node.name for node in context.inventory.nodes])
 
 
-def _pods(context: Context) -> tuple[Pod, ...]:
+def _list_pods(context: Context) -> tuple[Pod, ...]:
     return tuple(sorted(context.ask(kubernetes.pods), key=lambda pod: (pod.ready, pod.namespace, pod.name)))
 
 
-def _jobs(context: Context) -> Mapping[str, CronJob | None]:
-    wanted = context.inventory.backups
-    return at_once(lambda store: backups.cron_job(context.api(), *wanted.job(store)), _STORES)
+def _read_backup_cron_jobs(context: Context) -> Mapping[str, CronJob | None]:
+    backup_config = context.inventory.backups
+    return at_once(lambda store: backups.cron_job(context.api(), *backup_config.job(store)), _STORES)
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "mirrored": _mirrored,
-    "mirrors": _mirrors,
+    "mirrored": _get_mirrored_registries,
+    "mirrors": _collect_mirrors,
     "registry": lambda context: context.workloads("registry"),
-    "pods": _pods,
-    "jobs": _jobs,
+    "pods": _list_pods,
+    "jobs": _read_backup_cron_jobs,
     "at": lambda _: datetime.now(tz=UTC),
 }

@@ -17,52 +17,71 @@ from clusterspec.probes.cluster.backups import CronJob, NotRestored, Revision
 from clusterspec.probes.cluster.backups import Snapshot as Backup
 from clusterspec.probes.nodes.mirrors import Mirror
 
-_OVERDUE = timedelta(hours=25)
+_MAX_BACKUP_INTERVAL = timedelta(hours=25)
 """Maximum time between backups: one day, plus an hour for the Job to finish."""
 
 
-def _mirrors(snapshot: Observations) -> dict[str, list[Mirror]]:
+def _get_node_mirrors(snapshot: Observations) -> dict[str, list[Mirror]]:
     """Return, for each node that responded, the mirrors that have more than one endpoint."""
     nodes = value_or(snapshot.mirrors, {}).items()
     return {
-        name: [one for one in each if one.endpoints[1:]] for name, each in nodes if isinstance(each, tuple)
+        name: [mirror for mirror in mirrors if mirror.endpoints[1:]]
+        for name, mirrors in nodes
+        if isinstance(mirrors, tuple)
     }
 
 
-def _skipped(snapshot: Observations) -> list[str]:
+def _find_nodes_without_mirror(snapshot: Observations) -> list[str]:
     """Return the nodes that lack a mirror for a registry that the inventory lists as mirrored."""
-    wanted = set(value_or(snapshot.mirrored, ()))
-    return [name for name, found in _mirrors(snapshot).items() if wanted - {one.registry for one in found}]
-
-
-def _without_fallback(snapshot: Observations) -> list[str]:
-    """Return the nodes with a mirror whose endpoints are all on the same host."""
-    return [name for name, found in _mirrors(snapshot).items() for one in found if len(set(one.hosts)) == 1]
-
-
-def _overdue(snapshot: Observations) -> list[str]:
-    """Return the stores whose backup CronJob is missing, is suspended, or has not succeeded recently."""
-    at, jobs = value_or(snapshot.at, None), value_or(snapshot.jobs, {}).items()
+    expected = set(value_or(snapshot.mirrored, ()))
     return [
         name
-        for name, each in jobs
-        if at and (not each or each.suspended or not each.last or at - each.last > _OVERDUE)
+        for name, mirrors in _get_node_mirrors(snapshot).items()
+        if expected - {mirror.registry for mirror in mirrors}
     ]
 
 
-def _useless(evidence: Evidence) -> bool:
+def _find_nodes_without_fallback(snapshot: Observations) -> list[str]:
+    """Return the nodes with a mirror whose endpoints are all on the same host."""
+    return [
+        name
+        for name, mirrors in _get_node_mirrors(snapshot).items()
+        for mirror in mirrors
+        if len(set(mirror.hosts)) == 1
+    ]
+
+
+def _find_overdue_backups(snapshot: Observations) -> list[str]:
+    """Return the stores whose backup CronJob is missing, is suspended, or has not succeeded recently."""
+    now, jobs = value_or(snapshot.at, None), value_or(snapshot.jobs, {}).items()
+    return [
+        name
+        for name, cron_job in jobs
+        if now
+        and (
+            not cron_job
+            or cron_job.suspended
+            or not cron_job.last
+            or now - cron_job.last > _MAX_BACKUP_INTERVAL
+        )
+    ]
+
+
+def _is_backup_unusable(evidence: Evidence) -> bool:
     """A snapshot is empty, or could not be restored."""
-    empty = any(not each.size for each in evidence.facts(Backup))
-    of_nothing = any(each.empty for each in evidence.facts(Revision))
-    return empty or of_nothing or bool(evidence.facts(NotRestored))
+    empty = any(not backup.size for backup in evidence.facts(Backup))
+    has_no_data = any(revision.empty for revision in evidence.facts(Revision))
+    return empty or has_no_data or bool(evidence.facts(NotRestored))
 
 
-def _rare(evidence: Evidence) -> bool:
+def _is_schedule_too_infrequent(evidence: Evidence) -> bool:
     """A CronJob that the scenario observed does not run within a day."""
     snapshot = evidence.snapshot(Observations)
-    at = value_or(snapshot.at, None) if snapshot else None
-    following = [each.next_run(at) for each in evidence.facts(CronJob)] if at else []
-    return at is not None and any(each is None or each - at > _OVERDUE for each in following)
+    now = value_or(snapshot.at, None) if snapshot else None
+    next_runs = [cron_job.next_run(now) for cron_job in evidence.facts(CronJob)] if now else []
+    return now is not None and any(
+        next_run is None or next_run - now > _MAX_BACKUP_INTERVAL for next_run in next_runs
+    )
 
 
 KNOWN_ISSUES = of(
@@ -72,7 +91,7 @@ KNOWN_ISSUES = of(
         symptom="The cache lacks the images that a node pulls.",
         cause="The node has no mirror for a registry that the inventory lists as mirrored.",
         remediation="Configure the mirror for each registry on every node.",
-        finds=within(Observations, _skipped),
+        finds=within(Observations, _find_nodes_without_mirror),
         object="Node *",
         about=("platform/cache_down",),
         reproduce="clusterspec lab run --profile conformance --fault registry_mirror_skipped",
@@ -83,7 +102,7 @@ KNOWN_ISSUES = of(
         cause="All endpoints of one of the node's registry mirrors are on the same host.",
         remediation="Configure the upstream registry as the last endpoint.",
         matches=contradicted,
-        finds=within(Observations, _without_fallback),
+        finds=within(Observations, _find_nodes_without_fallback),
         object="Node *",
         about=("decision-mirrors-fall-back",),
         reproduce="clusterspec lab run --profile conformance --fault mirror_without_upstream",
@@ -93,7 +112,7 @@ KNOWN_ISSUES = of(
         symptom="The newest snapshot is more than a day old.",
         cause="The backup CronJob is missing, is suspended, or has not succeeded in the last 25 hours.",
         remediation="Read the log of the CronJob's last Job, and start a backup manually.",
-        finds=within(Observations, _overdue),
+        finds=within(Observations, _find_overdue_backups),
         reproduce="clusterspec lab run --profile conformance --fault backups_overdue",
     ),
     KnownIssue(
@@ -101,7 +120,7 @@ KNOWN_ISSUES = of(
         symptom="Every night there is a new snapshot, but none can be restored.",
         cause="A snapshot is empty or could not be restored.",
         remediation="Repair the CronJob, and test a restore after each change to it.",
-        matches=_useless,
+        matches=_is_backup_unusable,
         object="CronJob of the backups",
         reproduce="clusterspec lab run --profile disruptive --fault snapshots_empty",
     ),
@@ -110,7 +129,7 @@ KNOWN_ISSUES = of(
         symptom="The last snapshot is recent, but the next one is weeks away.",
         cause="The backup CronJob is not scheduled to run in the next 25 hours.",
         remediation="Restore a daily schedule.",
-        matches=_rare,
+        matches=_is_schedule_too_infrequent,
         object="CronJob of the backups",
         reproduce="clusterspec lab run --profile conformance --fault backups_rare",
     ),

@@ -22,7 +22,7 @@ NAME_SERVER, PROXY, WEB = "name server", "proxy", "web"
 VPS, INGRESS = "VPS", "ingress"
 _PORTS = {NAME_SERVER: 53, PROXY: 443, WEB: 80}
 _DNS, _HTTPS = 53, 443
-_UNKNOWN = "unknown.invalid"
+_UNKNOWN_HOST = "unknown.invalid"
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,28 +47,28 @@ class Observations:
     exposed: Mapping[str, Connected | NetworkFailure] | Unavailable
 
 
-def _public(context: Context) -> str:
+def _get_vps_address(context: Context) -> str:
     return str(context.inventory.vantages["vps"].address)
 
 
-def _ports(context: Context) -> Mapping[str, Connected | NetworkFailure]:
-    outside, public = context.vantages["internet"], _public(context)
-    return {name: tcp.connect(outside, public, port, QUICK) for name, port in _PORTS.items()}
+def _probe_vps_ports(context: Context) -> Mapping[str, Connected | NetworkFailure]:
+    internet, vps_address = context.vantages["internet"], _get_vps_address(context)
+    return {name: tcp.connect(internet, vps_address, port, QUICK) for name, port in _PORTS.items()}
 
 
 def unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
     """Perform a TLS handshake with an unknown SNI at the VPS and at the ingress VIP."""
-    inside, outside = context.vantages["workstation"], context.vantages["internet"]
+    workstation, internet = context.vantages["workstation"], context.vantages["internet"]
     vip = str(context.inventory.vips.ingress)
     return {
-        VPS: tls.handshake(outside, _public(context), _HTTPS, _UNKNOWN, timeout=QUICK),
-        INGRESS: tls.handshake(inside, vip, _HTTPS, _UNKNOWN, timeout=QUICK),
+        VPS: tls.handshake(internet, _get_vps_address(context), _HTTPS, _UNKNOWN_HOST, timeout=QUICK),
+        INGRESS: tls.handshake(workstation, vip, _HTTPS, _UNKNOWN_HOST, timeout=QUICK),
     }
 
 
-def forwarded(shown: Mapping[str, Handshake | NetworkFailure]) -> bool:
+def forwarded(handshakes: Mapping[str, Handshake | NetworkFailure]) -> bool:
     """Return whether the VPS and the ingress VIP presented the same certificate or the same issuer."""
-    at_vps, at_vip = shown.get(VPS), shown.get(INGRESS)
+    at_vps, at_vip = handshakes.get(VPS), handshakes.get(INGRESS)
     if not isinstance(at_vps, Handshake) or not isinstance(at_vip, Handshake):
         return False
     # Each ingress pod generates its own default certificate; the issuer is the same.
@@ -86,35 +86,35 @@ def reaches_the_vps(snapshot: Observations) -> bool:
     return any(isinstance(outcome, Connected | Refused) for outcome in value_or(snapshot.ports, {}).values())
 
 
-def _plain_http(context: Context) -> Response | NetworkFailure:
-    hosts = sorted(host for each in context.ask(ingresses.ingresses) for host in each.tls)
+def _probe_plain_http(context: Context) -> Response | NetworkFailure:
+    hosts = sorted(host for ingress in context.ask(ingresses.ingresses) for host in ingress.tls)
     if not hosts:
         raise LookupError("no Ingress has a TLS host")
-    place, headers = f"http://{_public(context)}/", {"Host": hosts[0]}
-    return http.get(context.vantages["internet"], place, headers=headers, timeout=QUICK)
+    url, headers = f"http://{_get_vps_address(context)}/", {"Host": hosts[0]}
+    return http.get(context.vantages["internet"], url, headers=headers, timeout=QUICK)
 
 
-def _route(context: Context) -> NetworkPath | NoRoute:
+def _probe_api_route(context: Context) -> NetworkPath | NoRoute:
     return routes.path_to(context.vantages["vps"], str(context.inventory.vips.api))
 
 
-def _api(context: Context) -> ApiHealth:
+def _probe_api_health(context: Context) -> ApiHealth:
     vip = str(context.inventory.vips.api)
     return kubernetes.api_health(context.vantages["workstation"], context.kubeconfig, vip, timeout=QUICK)
 
 
-def _exposed(context: Context) -> Mapping[str, Connected | NetworkFailure]:
-    vips, outside = context.inventory.vips, context.stranger()
-    places = {"api": (vips.api, API_PORT), "dns": (vips.dns, _DNS), "ingress": (vips.ingress, _HTTPS)}
-    return {name: tcp.connect(outside, str(vip), port, QUICK) for name, (vip, port) in places.items()}
+def _probe_vips_from_internet(context: Context) -> Mapping[str, Connected | NetworkFailure]:
+    vips, internet = context.inventory.vips, context.stranger()
+    endpoints = {"api": (vips.api, API_PORT), "dns": (vips.dns, _DNS), "ingress": (vips.ingress, _HTTPS)}
+    return {name: tcp.connect(internet, str(vip), port, QUICK) for name, (vip, port) in endpoints.items()}
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "ports": _ports,
+    "ports": _probe_vps_ports,
     "unknown_sni": unknown_sni,
-    "plain_http": _plain_http,
+    "plain_http": _probe_plain_http,
     "tailnet": lambda context: str(context.inventory.vantages["vps"].tailnet_address),
-    "route": _route,
-    "api": _api,
-    "exposed": _exposed,
+    "route": _probe_api_route,
+    "api": _probe_api_health,
+    "exposed": _probe_vips_from_internet,
 }

@@ -30,71 +30,80 @@ from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.probes.web.sessions import Idle
 
-_SOON = timedelta(days=30)
-_ERRORS, _NOT_FOUND = 400, 404
+_EXPIRY_WARNING = timedelta(days=30)
+_FIRST_ERROR_STATUS, _NOT_FOUND = 400, 404
 """The lowest HTTP error status, and the status that the VPS should return for every plain HTTP request."""
 
 
-def _terminated_at_vps(evidence: Evidence) -> bool:
+def _is_tls_terminated_at_vps(evidence: Evidence) -> bool:
     """Return whether the VPS presents its default certificate for a website that works at the ingress VIP."""
     path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
     if path is None or snapshot is None:
         return False
     unknown = value_or(path.unknown_sni, {})
-    if not isinstance(own := unknown.get(VPS), Handshake) or forwarded(unknown):
+    if not isinstance(default_handshake := unknown.get(VPS), Handshake) or forwarded(unknown):
         return False
-    shown = (each.at_vps for each in value_or(snapshot.websites, {}).values() if each.authorities)
-    return any(isinstance(each, Handshake) and each.fingerprints == own.fingerprints for each in shown)
+    vps_handshakes = (site.at_vps for site in value_or(snapshot.websites, {}).values() if site.authorities)
+    return any(
+        isinstance(handshake, Handshake) and handshake.fingerprints == default_handshake.fingerprints
+        for handshake in vps_handshakes
+    )
 
 
-def _http_forwarded(snapshot: Observations) -> bool:
+def _is_http_forwarded(snapshot: Observations) -> bool:
     """The VPS does not answer plain HTTP itself."""
     return isinstance(snapshot.plain_http, Response) and snapshot.plain_http.status != _NOT_FOUND
 
 
-def _exposed(snapshot: Observations) -> bool:
+def _is_vip_exposed(snapshot: Observations) -> bool:
     """A VIP accepts connections from the public internet."""
-    return any(isinstance(each, Connected) for each in value_or(snapshot.exposed, {}).values())
+    return any(isinstance(connection, Connected) for connection in value_or(snapshot.exposed, {}).values())
 
 
-def _no_route(snapshot: Observations) -> bool:
+def _lacks_tailnet_route(snapshot: Observations) -> bool:
     """Return whether the VPS lacks a tailnet route to the API VIP, although the VIP responds on the local network."""
     route, health = value_or(snapshot.route, None), value_or(snapshot.api, None)
-    through = isinstance(route, NetworkPath) and route.source == value_or(snapshot.tailnet, "")
-    return route is not None and not through and health is not None and health.answering
+    uses_tailnet = isinstance(route, NetworkPath) and route.source == value_or(snapshot.tailnet, "")
+    return route is not None and not uses_tailnet and health is not None and health.answering
 
 
-def _garbled(evidence: Evidence) -> bool:
+def _is_tls_broken_at_vps(evidence: Evidence) -> bool:
     """Return whether the VPS accepts connections, but TLS fails there for all websites that work at the VIP."""
     path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
-    if path is None or snapshot is None or closed(path, PROXY) or _no_route(path):
+    if path is None or snapshot is None or closed(path, PROXY) or _lacks_tailnet_route(path):
         return False
-    trusted = [each for each in value_or(snapshot.websites, {}).values() if each.authorities]
-    return bool(trusted) and all(isinstance(each.at_vps, Reset | TlsFailed | Truncated) for each in trusted)
+    trusted = [site for site in value_or(snapshot.websites, {}).values() if site.authorities]
+    return bool(trusted) and all(isinstance(site.at_vps, Reset | TlsFailed | Truncated) for site in trusted)
 
 
-def _expiring(evidence: Evidence) -> bool:
+def _is_certificate_expiring(evidence: Evidence) -> bool:
     """A certificate that the VPS presented for its own websites expires soon."""
     snapshot = evidence.snapshot(certificates.Observations)
-    times = [each.at for each in value_or(snapshot.websites, {}).values()] if snapshot else []
-    return any(each.not_after - at < _SOON for each in evidence.facts(Handshake) for at in times)
+    times = [site.at for site in value_or(snapshot.websites, {}).values()] if snapshot else []
+    return any(
+        handshake.not_after - probe_time < _EXPIRY_WARNING
+        for handshake in evidence.facts(Handshake)
+        for probe_time in times
+    )
 
 
-def _unplanned(evidence: Evidence) -> bool:
+def _is_unlisted_host_public(evidence: Evidence) -> bool:
     """Return whether a host that is not in the inventory served a page."""
-    return any(each.status < _ERRORS for each in evidence.facts(Response))
+    return any(response.status < _FIRST_ERROR_STATUS for response in evidence.facts(Response))
 
 
-def _without_login(evidence: Evidence, *, covered: bool) -> list[str]:
+def _find_hosts_without_login(evidence: Evidence, *, covered: bool) -> list[str]:
     """Return the hosts with a path that did not require a login.
 
     With `covered`, select paths for which an Ingress configures authentication, which implies that another Ingress
     exempts them. Otherwise select paths with no authentication configured.
     """
-    protected = [each for each in evidence.facts(Ingress) if each.authenticated]
+    protected = [ingress for ingress in evidence.facts(Ingress) if ingress.authenticated]
     visits = evidence.facts(Visit)
     return [
-        one.host for one in visits if covered is any(each.routes(one.host, one.path) for each in protected)
+        visit.host
+        for visit in visits
+        if covered is any(ingress.routes(visit.host, visit.path) for ingress in protected)
     ]
 
 
@@ -106,7 +115,7 @@ KNOWN_ISSUES = of(
         observation="The VPS did not respond to a plain HTTP request with its own HTTP 404.",
         cause="The VPS forwards port 80 to the cluster.",
         remediation="Serve port 80 on the VPS itself instead of forwarding it.",
-        matches=on(Observations, _http_forwarded),
+        matches=on(Observations, _is_http_forwarded),
         reproduce="clusterspec lab run --profile conformance --fault http_passed_on",
     ),
     KnownIssue(
@@ -115,7 +124,7 @@ KNOWN_ISSUES = of(
         observation="A cluster VIP accepted a connection from the public internet.",
         cause="The VPS forwards and masquerades public traffic into the tailnet.",
         remediation="Turn off IP forwarding on the VPS, or filter the traffic into the tailnet.",
-        matches=on(Observations, _exposed),
+        matches=on(Observations, _is_vip_exposed),
         reproduce="clusterspec lab run --profile conformance --fault open_to_the_world",
     ),
     KnownIssue(
@@ -124,7 +133,7 @@ KNOWN_ISSUES = of(
         observation="The VPS presents its own certificate for a website of the cluster.",
         cause="The hostname is missing from the SNI map on the VPS.",
         remediation="Forward the cluster's domain and all its subdomains to the ingress VIP.",
-        matches=_terminated_at_vps,
+        matches=_is_tls_terminated_at_vps,
         reproduce="clusterspec lab run --profile conformance --fault sni_terminated_at_vps",
     ),
     KnownIssue(
@@ -134,7 +143,7 @@ KNOWN_ISSUES = of(
         cause="No node advertises the route, or the tailnet rejects it because the CIDR has host bits set.",
         remediation="Advertise one network without host bits that covers all VIPs, such as 10.0.3.0/27.",
         inspection="On the VPS, run `tailscale status` and `ip route get {vips.api}`.",
-        matches=on(Observations, _no_route),
+        matches=on(Observations, _lacks_tailnet_route),
         object="Tunnel vps",
         about=("decision-routes-cover-pools", "tailnet-route-restored"),
         reproduce="clusterspec lab run --profile conformance --fault advertised_route_missing",
@@ -170,7 +179,7 @@ KNOWN_ISSUES = of(
             "without TLS."
         ),
         remediation=issue_rules.VPS_HANDSHAKE_FAILS.remediation,
-        matches=_garbled,
+        matches=_is_tls_broken_at_vps,
         reproduce="clusterspec lab run --profile conformance --fault proxy_header_sent",
     ),
     KnownIssue(
@@ -179,7 +188,7 @@ KNOWN_ISSUES = of(
         observation="An idle connection to a website was closed.",
         cause="The proxy timeout on the VPS is too short.",
         remediation="Raise proxy_timeout on the VPS.",
-        matches=lambda evidence: any(each.closed for each in evidence.facts(Idle)),
+        matches=lambda evidence: any(connection.closed for connection in evidence.facts(Idle)),
         reproduce="clusterspec lab run --profile conformance --fault idle_connections_cut",
     ),
     KnownIssue(
@@ -188,7 +197,7 @@ KNOWN_ISSUES = of(
         observation="A certificate of the VPS has expired or expires within 30 days.",
         cause="Renewal fails on the VPS, or the proxy was not reloaded after a renewal.",
         remediation="Renew the certificate, and reload the proxy.",
-        matches=_expiring,
+        matches=_is_certificate_expiring,
         reproduce="clusterspec lab run --profile conformance --fault vps_certificate_ending",
     ),
     KnownIssue(
@@ -197,7 +206,7 @@ KNOWN_ISSUES = of(
         observation="A host that is not in the inventory responds to requests from the public internet.",
         cause="An Ingress or a wildcard publishes the host.",
         remediation="Add the host to the inventory if it is meant to be public; otherwise remove it from its Ingress.",
-        matches=_unplanned,
+        matches=_is_unlisted_host_public,
         object="Domain {cluster.domain}",
         reproduce="clusterspec lab run --profile conformance --fault unplanned_host_public",
     ),
@@ -207,7 +216,7 @@ KNOWN_ISSUES = of(
         cause="A path that should require a login did not, and no Ingress configures authentication for it.",
         remediation="Restore the annotation (auth-url), or list the path in public_paths of the service in the "
         "inventory.",
-        finds=lambda evidence: _without_login(evidence, covered=False),
+        finds=lambda evidence: _find_hosts_without_login(evidence, covered=False),
         object="Ingress of *",
         host="*",
         reproduce="clusterspec lab run --profile conformance --fault login_missing",
@@ -221,7 +230,7 @@ KNOWN_ISSUES = of(
             "Use the full public path in the exemption, or add the prefix to the service's public_paths in "
             "the inventory."
         ),
-        finds=lambda evidence: _without_login(evidence, covered=True),
+        finds=lambda evidence: _find_hosts_without_login(evidence, covered=True),
         object="Ingress of *",
         host="*",
         reproduce="clusterspec lab run --profile conformance --fault public_path_too_wide",

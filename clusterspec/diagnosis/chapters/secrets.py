@@ -49,17 +49,17 @@ class Observations:
     lacked: tuple[WaitedFor, ...] | Unavailable = UNRECORDED
 
 
-def _servers(context: Context) -> Mapping[str, SealStatus | NetworkFailure]:
+def _read_seal_statuses(context: Context) -> Mapping[str, SealStatus | NetworkFailure]:
     planned, namespace = context.inventory.vault, context.inventory.services["vault"].namespace
     names = (f"{planned.workload}-{number}" for number in range(planned.servers))
     return at_once(partial(seal.status, context.api(), namespace), names)
 
 
-def _keys(context: Context) -> tuple[Key, ...]:
+def _list_sealing_keys(context: Context) -> tuple[Key, ...]:
     return sealed_secrets.keys(context.api(), context.inventory.services["sealed-secrets"].namespace)
 
 
-def _pair(context: Context) -> Pair:
+def _read_sealing_pair(context: Context) -> Pair:
     return certificates.pair(_file(context, "sealing_certificate"), _file(context, "sealing_key"))
 
 
@@ -73,12 +73,12 @@ def _file(context: Context, credential: str) -> Path:
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "servers": _servers,
+    "servers": _read_seal_statuses,
     "stores": lambda context: context.ask(external_secrets.stores),
     "external_secrets": lambda context: external_secrets.external_secrets(context.api(), selector=NOT_OURS),
     "sealed": lambda context: sealed_secrets.sealed_secrets(context.api(), selector=NOT_OURS),
-    "keys": _keys,
-    "pair": _pair,
+    "keys": _list_sealing_keys,
+    "pair": _read_sealing_pair,
     "operators": lambda context: context.workloads_called(EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS),
     "at": lambda _: datetime.now(tz=UTC),
     "lacked": lambda context: restarts.waited_for(

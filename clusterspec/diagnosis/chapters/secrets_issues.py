@@ -25,28 +25,36 @@ _YEAR = timedelta(hours=8760)
 _EXPIRING = timedelta(days=30)
 
 
-def _a_server_sealed(snapshot: Observations) -> list[str]:
-    return [name for name, each in value_or(snapshot.servers, {}).items() if each == SealStatus(sealed=True)]
+def _find_sealed_servers(snapshot: Observations) -> list[str]:
+    return [
+        name for name, status in value_or(snapshot.servers, {}).items() if status == SealStatus(sealed=True)
+    ]
 
 
-def _without_key(snapshot: Observations) -> list[str]:
+def _find_pods_without_unseal_key(snapshot: Observations) -> list[str]:
     """Return the Vault pods that wait for a missing Secret or key, provided that no server is unsealed."""
-    lacked = [each.pod for each in value_or(snapshot.lacked, ()) if each.missing.of == "Secret"]
+    waiting_pods = [wait.pod for wait in value_or(snapshot.lacked, ()) if wait.missing.of == "Secret"]
     servers = value_or(snapshot.servers, {}).values()
-    return lacked if servers and SealStatus(sealed=False) not in servers else []
+    return waiting_pods if servers and SealStatus(sealed=False) not in servers else []
 
 
-def _as_version_1(snapshot: Observations) -> list[Store]:
+def _find_failing_kv1_stores(snapshot: Observations) -> list[Store]:
     """Return the stores that are configured for KV version 1 and have no Ready ExternalSecret."""
-    stores, found = value_or(snapshot.stores, ()), value_or(snapshot.external_secrets, ())
-    failing = {each.store for each in found} - {each.store for each in found if each.ready}
-    return [each for each in stores if each.version == "v1" and f"{each.kind}/{each.name}" in failing]
+    stores, external_secrets = value_or(snapshot.stores, ()), value_or(snapshot.external_secrets, ())
+    failing = {secret.store for secret in external_secrets} - {
+        secret.store for secret in external_secrets if secret.ready
+    }
+    return [store for store in stores if store.version == "v1" and f"{store.kind}/{store.name}" in failing]
 
 
-def _regenerated(snapshot: Observations) -> list[ExternalSecret]:
+def _find_regenerated_secrets(snapshot: Observations) -> list[ExternalSecret]:
     """Return the ExternalSecrets that use a generator and refresh more often than once a year."""
-    found = value_or(snapshot.external_secrets, ())
-    return [each for each in found if each.generators and each.refresh is not None and each.refresh < _YEAR]
+    external_secrets = value_or(snapshot.external_secrets, ())
+    return [
+        secret
+        for secret in external_secrets
+        if secret.generators and secret.refresh is not None and secret.refresh < _YEAR
+    ]
 
 
 def _pair_differs(snapshot: Observations) -> bool:
@@ -56,7 +64,7 @@ def _pair_differs(snapshot: Observations) -> bool:
     return pair is not None and (not pair.whole or (bool(keys) and pair.certificate.public_key not in keys))
 
 
-def _other_pair(snapshot: Observations) -> bool:
+def _may_have_wrong_key_pair(snapshot: Observations) -> bool:
     """Return whether the key pair differs or a SealedSecret cannot be decrypted.
 
     Decryption also fails for a SealedSecret that was sealed for a different name or namespace.
@@ -64,26 +72,26 @@ def _other_pair(snapshot: Observations) -> bool:
     return _pair_differs(snapshot) or any(secret.undecryptable for secret in value_or(snapshot.sealed, ()))
 
 
-def _additional_pair(snapshot: Observations) -> bool:
+def _has_extra_key_pair(snapshot: Observations) -> bool:
     """The cluster has the key pair of layer 00 and others."""
     pair, keys = (
         value_or(snapshot.pair, None),
-        {each.certificate.public_key for each in value_or(snapshot.keys, ())},
+        {key.certificate.public_key for key in value_or(snapshot.keys, ())},
     )
     return pair is not None and len(keys) > 1 and pair.certificate.public_key in keys
 
 
-def _expiring(snapshot: Observations) -> bool:
+def _is_certificate_expiring(snapshot: Observations) -> bool:
     """The certificate of layer 00 expires within 30 days."""
-    pair, at = value_or(snapshot.pair, None), value_or(snapshot.at, None)
-    return pair is not None and at is not None and pair.certificate.not_after - at < _EXPIRING
+    pair, now = value_or(snapshot.pair, None), value_or(snapshot.at, None)
+    return pair is not None and now is not None and pair.certificate.not_after - now < _EXPIRING
 
 
-def _by_hand(evidence: Evidence) -> tuple[SecretDigests, ...]:
+def _find_edited_secrets(evidence: Evidence) -> tuple[SecretDigests, ...]:
     """Return the Secrets that the scenario observed, provided that all SealedSecrets are decrypted."""
     snapshot = evidence.snapshot(Observations)
     sealed = value_or(snapshot.sealed, ()) if snapshot else ()
-    return evidence.facts(SecretDigests) if sealed and all(each.decrypted for each in sealed) else ()
+    return evidence.facts(SecretDigests) if sealed and all(secret.decrypted for secret in sealed) else ()
 
 
 KNOWN_ISSUES = of(
@@ -95,7 +103,7 @@ KNOWN_ISSUES = of(
         cause="Auto-unseal failed after a restart, or an administrator sealed the server.",
         remediation="Unseal the server, and check its log for why it did not unseal automatically.",
         inspection="Run `vault status` in the pod {name}, and read its log.",
-        finds=within(Observations, _a_server_sealed),
+        finds=within(Observations, _find_sealed_servers),
         object="Pod {services.vault.namespace}/*",
         hides=("*SecretStore *", "ExternalSecret *", "StatefulSet {services.vault.namespace}/*"),
         reproduce="clusterspec lab run --profile conformance --fault vault_server_sealed",
@@ -106,7 +114,7 @@ KNOWN_ISSUES = of(
         observation="No Vault server is unsealed, and this pod needs a Secret or key that does not exist.",
         cause="The unseal key was removed from its Secret.",
         remediation="Restore the Secret from a copy outside the cluster. Never fill it from Vault.",
-        finds=within(Observations, _without_key),
+        finds=within(Observations, _find_pods_without_unseal_key),
         object="Pod {services.vault.namespace}/*",
         reproduce="clusterspec lab run --profile disruptive --fault unseal_key_only_in_vault",
     ),
@@ -116,7 +124,7 @@ KNOWN_ISSUES = of(
         observation="The store is configured for KV version 1, and none of its ExternalSecrets is Ready.",
         cause="The Vault secrets engine uses KV version 2.",
         remediation=issue_rules.STORE_KV_VERSION_MISMATCH.remediation,
-        finds=within(Observations, _as_version_1),
+        finds=within(Observations, _find_failing_kv1_stores),
         about=("secrets/external_secrets",),
         hides=("ExternalSecret *",),
         reproduce="clusterspec lab run --profile conformance --fault store_of_kv_version_1",
@@ -130,7 +138,7 @@ KNOWN_ISSUES = of(
         ),
         remediation="Set refreshInterval to at least 8760h, or keep the password in Vault.",
         matches=contradicted,
-        finds=within(Observations, _regenerated),
+        finds=within(Observations, _find_regenerated_secrets),
         object="ExternalSecret *",
         about=("pods-replaced-on-secret-change", "decision-generators-do-not-rotate"),
         reproduce="clusterspec lab run --profile conformance --fault generator_rotates",
@@ -140,7 +148,7 @@ KNOWN_ISSUES = of(
         symptom="An application fails to authenticate hours after its secret was changed in Vault.",
         cause="The workload has no Reloader annotation, so its pods keep the old value when a Secret changes.",
         remediation="Add the annotation `reloader.stakater.com/auto`, and restart the workload once.",
-        finds=among(Consumer, lambda each: each.not_reloaded),
+        finds=among(Consumer, lambda consumer: consumer.not_reloaded),
         about=("secrets/rotation",),
         reproduce="clusterspec lab run --profile conformance --fault restart_not_asked",
     ),
@@ -152,7 +160,7 @@ KNOWN_ISSUES = of(
         remediation="Rotate the password, store the new one in Vault, and reference it from the manifest.",
         inspection="Look for the value in the manifests, and see whether it is a secret.",
         matches=contradicted,
-        finds=lambda evidence: [each.where for each in evidence.facts(Literal)],
+        finds=lambda evidence: [literal.where for literal in evidence.facts(Literal)],
         about=("decision-no-literal-secrets",),
         reproduce="clusterspec lab run --profile conformance --fault secret_in_the_clear",
     ),
@@ -169,7 +177,7 @@ KNOWN_ISSUES = of(
             "Run `kubectl get sealedsecrets -A`; one that fails alone may be sealed for another name or "
             "namespace."
         ),
-        matches=on(Observations, _other_pair),
+        matches=on(Observations, _may_have_wrong_key_pair),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
         about=("bootstrap/destroy", "destroy-leaves-no-trace", "sealed-for-other-key-refused"),
         reproduce="clusterspec lab run --profile conformance --fault sealing_key_replaced",
@@ -186,7 +194,7 @@ KNOWN_ISSUES = of(
             "Turn renewal off, and seal the affected secrets again with the key of layer 00. Only then delete the "
             "new key pair."
         ),
-        matches=on(Observations, _additional_pair),
+        matches=on(Observations, _has_extra_key_pair),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
         about=("secrets/sealed_secrets", "bootstrap/destroy"),
         reproduce="clusterspec lab run --profile conformance --fault sealing_key_renewed",
@@ -196,7 +204,7 @@ KNOWN_ISSUES = of(
         symptom="kubeseal will soon refuse the sealing certificate.",
         cause="The sealing certificate from layer 00 has expired or expires within 30 days.",
         remediation="Renew the certificate with the same key.",
-        matches=on(Observations, _expiring),
+        matches=on(Observations, _is_certificate_expiring),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
         reproduce="clusterspec lab run --profile conformance --fault sealing_certificate_ending",
     ),
@@ -205,7 +213,7 @@ KNOWN_ISSUES = of(
         symptom="A value changes in Vault, but the Secret in the cluster keeps the old value.",
         cause="The ExternalSecret has refreshInterval 0, or a refresh policy that never refreshes it.",
         remediation="Set a refreshInterval.",
-        finds=among(ExternalSecret, lambda each: each.sources and each.refresh is None),
+        finds=among(ExternalSecret, lambda secret: secret.sources and secret.refresh is None),
         object="ExternalSecret *",
         reproduce="clusterspec lab run --profile conformance --fault secret_never_refreshed",
     ),
@@ -215,7 +223,7 @@ KNOWN_ISSUES = of(
         observation="The check of this Secret failed, although all SealedSecrets are decrypted.",
         cause="The Secret was edited in the cluster, and its SealedSecret was not updated.",
         remediation="Seal the new value, and commit it.",
-        finds=_by_hand,
+        finds=_find_edited_secrets,
         object="Secret *",
         reproduce="clusterspec lab run --profile conformance --fault sealed_value_changed",
     ),

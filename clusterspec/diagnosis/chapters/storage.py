@@ -24,7 +24,7 @@ class Observations:
     pending: tuple[Pod, ...] | Unavailable
 
 
-def _pending(context: Context) -> tuple[Pod, ...]:
+def _list_pending_pods(context: Context) -> tuple[Pod, ...]:
     return tuple(pod for pod in context.ask(kubernetes.pods) if pod.phase == "Pending")
 
 
@@ -34,5 +34,5 @@ COLLECTORS: Mapping[str, Collector] = {
     "claims": lambda context: context.ask(storage.claims),
     "deployments": lambda context: context.ask(storage.deployments),
     "provisioners": lambda context: context.workloads("storage"),
-    "pending": _pending,
+    "pending": _list_pending_pods,
 }

@@ -14,31 +14,33 @@ from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass
 
 
-def _classes(evidence: Evidence) -> set[StorageClass]:
+def _list_storage_classes(evidence: Evidence) -> set[StorageClass]:
     snapshot = evidence.snapshot(Observations)
     return {*evidence.facts(StorageClass), *(value_or(snapshot.classes, ()) if snapshot else ())}
 
 
-def _second_default(evidence: Evidence) -> list[str]:
-    defaults = sorted({each.name for each in _classes(evidence) if each.default})
+def _find_multiple_defaults(evidence: Evidence) -> list[str]:
+    defaults = sorted(
+        {storage_class.name for storage_class in _list_storage_classes(evidence) if storage_class.default}
+    )
     return [" and ".join(defaults)] if defaults[1:] else []
 
 
-def _rolling(evidence: Evidence) -> list[Deployment]:
+def _find_rolling_rwo_deployments(evidence: Evidence) -> list[Deployment]:
     """Return the single-replica Deployments that combine a ReadWriteOnce volume with RollingUpdate."""
     snapshot = evidence.snapshot(Observations)
-    claims = value_or(snapshot.claims, ()) if snapshot else ()
-    found = (*evidence.facts(Deployment), *(value_or(snapshot.deployments, ()) if snapshot else ()))
+    pvcs = value_or(snapshot.claims, ()) if snapshot else ()
+    deployments = (*evidence.facts(Deployment), *(value_or(snapshot.deployments, ()) if snapshot else ()))
     return [
-        each
-        for each in found
-        if each.replicas == 1 and each.strategy == "RollingUpdate" and each.has_rwo(claims)
+        deployment
+        for deployment in deployments
+        if deployment.replicas == 1 and deployment.strategy == "RollingUpdate" and deployment.has_rwo(pvcs)
     ]
 
 
 def rolled(evidence: Evidence) -> bool:
     """Return whether any single-replica Deployment combines a ReadWriteOnce volume with RollingUpdate."""
-    return bool(_rolling(evidence))
+    return bool(_find_rolling_rwo_deployments(evidence))
 
 
 KNOWN_ISSUES = of(
@@ -51,7 +53,7 @@ KNOWN_ISSUES = of(
             "Keep the annotation storageclass.kubernetes.io/is-default-class only on the StorageClass that "
             "the inventory names."
         ),
-        finds=_second_default,
+        finds=_find_multiple_defaults,
         object="StorageClass *",
         about=("storage/volumes",),
         reproduce="clusterspec lab run --profile conformance --fault second_default_class",
@@ -62,7 +64,7 @@ KNOWN_ISSUES = of(
         cause="The Deployment has one replica, a ReadWriteOnce volume and the RollingUpdate strategy.",
         remediation="Set the strategy to Recreate in the chart's values.",
         matches=contradicted,
-        finds=_rolling,
+        finds=_find_rolling_rwo_deployments,
         object="Deployment *",
         about=("storage/volumes", "decision-rwo-recreate"),
         reproduce="clusterspec lab run --profile conformance --fault rwo_rolled",
@@ -72,7 +74,7 @@ KNOWN_ISSUES = of(
         symptom="An application works now, but loses its volume at the next restart.",
         cause="The PVC is marked for deletion, and will be removed once no pod uses it.",
         remediation="Copy the data to a new PVC before the pod exits.",
-        finds=among(Claim, lambda each: each.deleting),
+        finds=among(Claim, lambda pvc: pvc.deleting),
         reproduce="clusterspec lab run --profile conformance --fault claim_deleted_in_use",
     ),
 )

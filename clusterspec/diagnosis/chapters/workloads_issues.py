@@ -8,12 +8,20 @@ from clusterspec.probes.workloads.availability import Unhealthy
 from clusterspec.probes.workloads.rollouts import Rollout
 
 
-def _stuck(evidence: Evidence) -> list[object]:
+def _find_stuck_rollouts(evidence: Evidence) -> list[object]:
     """Return the workloads that still run pods of an earlier revision for a reason other than an RWO volume."""
-    old = [each for each in evidence.facts(Rollout) if each.old and not each.paused and not rolled(evidence)]
+    outdated = [
+        rollout
+        for rollout in evidence.facts(Rollout)
+        if rollout.old and not rollout.paused and not rolled(evidence)
+    ]
     return [
-        *old,
-        *(each for each in evidence.facts(Unhealthy) if each.rolling and each.ready >= each.desired),
+        *outdated,
+        *(
+            workload
+            for workload in evidence.facts(Unhealthy)
+            if workload.rolling and workload.ready >= workload.desired
+        ),
     ]
 
 
@@ -25,7 +33,7 @@ KNOWN_ISSUES = of(
         observation="The workload still runs pods of an earlier revision.",
         cause="The new pods do not become Ready.",
         remediation="Read the events and the log of the new pod; then correct the Deployment, or undo the rollout.",
-        finds=_stuck,
+        finds=_find_stuck_rollouts,
         reproduce="clusterspec lab run --profile conformance --fault rollout_stuck",
     ),
     KnownIssue(
@@ -33,7 +41,7 @@ KNOWN_ISSUES = of(
         symptom="A new version of a Deployment is applied, but its pods are not replaced.",
         cause="The Deployment is paused.",
         remediation="Run `kubectl rollout resume` once the new version is meant to start.",
-        finds=among(Rollout, lambda each: each.paused),
+        finds=among(Rollout, lambda rollout: rollout.paused),
         reproduce="clusterspec lab run --profile conformance --fault rollout_paused",
     ),
 )
