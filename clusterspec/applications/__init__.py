@@ -1,6 +1,6 @@
-"""The applications that users sign in to at the identity provider: one folder each, found by its name."""
+"""Adapters for the applications that use SSO. Each subpackage is discovered by its name."""
 
 import pkgutil
 
 NAMES = tuple(sorted(each.name for each in pkgutil.iter_modules(__path__) if each.ispkg))
-"""Their folders, which are also their names in the inventory's ``[relying_parties]``."""
+"""The subpackage names, which are also the keys of the inventory's ``[relying_parties]`` table."""

@@ -1,4 +1,4 @@
-"""What the folder of an application says of it."""
+"""The interface that each application adapter implements."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 EMAIL, ROLE, SOURCE = "email", "role", "source"
-"""What an account record may hold besides the username; ROLE: whether the user is an administrator."""
+"""Optional fields of an account record. ROLE says whether the user is an administrator."""
 
 
 class Administration(Protocol):
@@ -31,7 +31,7 @@ class Administration(Protocol):
 
     @property
     def access(self) -> Access:
-        """The credential."""
+        """The administrator's credential."""
         ...
 
     @property
@@ -49,18 +49,22 @@ class Administration(Protocol):
         expected: Collection[int] = ...,
         shape: Shape = ...,
     ) -> tuple[int, Any]:
-        """Return status and JSON. Raises OSError: another status; CannotObserve: no answer, or another shape."""
+        """Send a request, and return the HTTP status and the JSON body.
+
+        Raises OSError for an unexpected status, and CannotObserve if there is no response or it does not match
+        `shape`.
+        """
         ...
 
     def secret(self, name: str, value: str) -> Revealed:
-        """Return a new secret, which no record of the run shows."""
+        """Register a value as a secret, so that it is redacted from all output of the run."""
         ...
 
 
 class Api(Protocol):
-    """What an application answers without a browser. `host` is the application's own.
+    """Login and account operations that need no browser. `host` is always the application's hostname.
 
-    ERRORS: texts of its errors, in lower case, by which `Refusal.why` is recognised.
+    ERRORS: maps the application's lowercase error messages to values of `Refusal.why`.
     """
 
     ERRORS: Mapping[str, str]
@@ -70,13 +74,13 @@ class Api(Protocol):
         ...
 
     def finish(self, walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-        """Return from the identity provider to this URL."""
+        """Complete a login by following the identity provider's redirect to this callback URL."""
         ...
 
     def session(self, walker: Walker, host: str) -> str | NetworkFailure:
-        """Return the username of the session that the walker's cookies belong to; "" if there is none.
+        """Return the user who is signed in with the walker's cookies, or "" if there is no session.
 
-        Raises CannotObserve if the answer shows neither.
+        Raises CannotObserve if the response is inconclusive.
         """
         ...
 
@@ -87,18 +91,19 @@ class Api(Protocol):
         ...
 
     def remove(self, administration: Administration, username: str) -> None:
-        """Remove an account; one that does not exist is no error. Raises OSError and CannotObserve."""
+        """Remove an account, ignoring a missing one. Raises OSError or CannotObserve."""
         ...
 
 
 @dataclass(frozen=True, slots=True)
 class SignIn:
-    """How sign-in at the application is usually configured, for the draft of an inventory.
+    """The application's typical SSO configuration, used to generate a draft inventory.
 
     start, back: the paths of ``login_start`` and ``redirect_uri``; {source} is the name of the login source.
-    username_claim: the usual one.
-    settings: where the application's settings have a value of ``[relying_parties]``, or "source": a regular expression
-    for the end of the setting's name, and perhaps one for the value, whose group is taken.
+    username_claim: the OIDC claim that usually holds the username.
+    settings: for each ``[relying_parties]`` key, and for "source", where to find the value in the application's
+    settings. The first regular expression matches the end of the setting's name. An optional second one extracts the
+    value with its capture group.
     """
 
     start: str
@@ -111,19 +116,19 @@ class SignIn:
 class Application:
     """An application that users sign in to.
 
-    name: the product; in lower case it is the folder and the key in ``[relying_parties]``.
-    credential: of ``[credentials]``, by which accounts are read; "" where anyone may read them.
-    removal_credential: by which accounts are removed, where it is another one.
-    administrator: the usual account behind the credential; "" where the credential is a token.
-    username: how the application writes a username; {name} and {domain} are replaced.
-    records: what its account record holds: `EMAIL`, `ROLE`, `SOURCE`.
-    no_admin_group: why no group of the identity provider makes administrators; "" where one does.
-    checks_audience: it rejects an ID token for another audience, with an error that says so.
-    ends_session_by: how a user ends the session so that its cookies or token become invalid.
-    cookies: names of its session cookies, whose values are redacted.
-    open_to: yields what a visitor without an account may do; it creates nothing.
-    settings: returns those that live in the application, without secrets.
-    ends: yields the ends of the tokens that it has issued to programs.
+    name: the product name. In lowercase, it is the subpackage name and the key in ``[relying_parties]``.
+    credential: the ``[credentials]`` entry used to read accounts; "" if accounts are publicly readable.
+    removal_credential: the entry used to remove accounts, if it differs from `credential`.
+    administrator: the default username for the credential; "" if the credential is a token.
+    username: the application's username format, with {name} and {domain} placeholders.
+    records: the fields that an account record has: `EMAIL`, `ROLE`, `SOURCE`.
+    no_admin_group: the reason why the application does not support an admin group; "" if it does.
+    checks_audience: the application rejects an ID token for another audience with a recognizable error.
+    ends_session_by: the user action that invalidates the session's cookies or token.
+    cookies: the names of the session cookies, whose values are redacted.
+    open_to: yields a finding for each action that an anonymous user can perform. It creates nothing.
+    settings: returns the settings stored inside the application, without secrets.
+    ends: yields the expiry dates of the API tokens that the application has issued.
     """
 
     name: str

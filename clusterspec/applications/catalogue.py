@@ -1,4 +1,4 @@
-"""Every application that has a folder here, by its name in the inventory."""
+"""The registry of application adapters, keyed by their names in the inventory."""
 
 from __future__ import annotations
 

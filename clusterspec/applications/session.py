@@ -1,4 +1,4 @@
-"""A user's requests to an application's API, at its public name."""
+"""Sends a user's requests to an application's API at its public hostname."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ if TYPE_CHECKING:
 
 REQUEST_REFUSED = Rule(
     "RequestRefused",
-    summary="An application, or its proxy, refuses what a user does every day.",
-    remediation="Read the log of its proxy, and its own.",
-    failing="The proxy answers an upload with 413.",
-    harmless="The application refuses a stranger the same request.",
+    summary="An application or its proxy rejects an ordinary user request.",
+    remediation="Read the logs of the proxy and the application.",
+    failing="The proxy returns HTTP 413 for an upload.",
+    harmless="The application rejects the same request from an anonymous user.",
 )
 NOT_REFUSED = Rule(
     "NotRefused",
-    summary="Somebody can read or join what is private to another user.",
-    remediation="Check who has access to it.",
-    failing="A visitor can clone a private repository.",
-    harmless="The visitor is sent to the login.",
+    summary="An unauthorized user can access another user's private repository or room.",
+    remediation="Review the access permissions of the repository or room.",
+    failing="An anonymous user can clone a private repository.",
+    harmless="The anonymous user is redirected to the login page.",
 )
 
 
@@ -43,7 +43,7 @@ _REFUSING = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus
 
 @dataclass(frozen=True, slots=True)
 class Login:
-    """A user who has signed in. headers: with the token of the session."""
+    """A signed-in user, and the HTTP headers that carry the session token."""
 
     user: str
     headers: Mapping[str, str] = field(repr=False)
@@ -51,9 +51,12 @@ class Login:
 
 @dataclass(frozen=True, slots=True)
 class Session:
-    """Each request takes at most 30 s. application: its key, "gitea". headers: with the user's token, if any.
+    """An API session with one application. Requests time out after 30 s, and a failed request raises `Found`.
 
-    `act` is what the user does, in words that follow "a user cannot". A request that fails raises `Found`.
+    application: the application's inventory key, such as "gitea".
+    headers: the headers that carry the user's token, if any.
+
+    The `act` argument of each method describes the action, completing the sentence "a user cannot …".
     """
 
     application: str
@@ -63,7 +66,7 @@ class Session:
     headers: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
 
     def does(self, act: str, method: str, path: str, body: JsonObject | bytes | None = None) -> http.Response:
-        """Return the answer to a request that must succeed."""
+        """Send a request that must succeed, and return the response."""
         reply = self.ask(act, method, path, body)
         if not HTTPStatus.OK <= reply.status < HTTPStatus.MULTIPLE_CHOICES:
             raise self._refused(act, method, path, reply)
@@ -72,14 +75,14 @@ class Session:
     def reads(
         self, act: str, method: str, path: str, body: JsonObject | bytes | None = None
     ) -> dict[str, Any]:
-        """Return the JSON object in such an answer."""
+        """Send a request that must succeed, and return the JSON object in the response."""
         reply = self.does(act, method, path, body)
         if (document := parsed(reply.body)) is None:
             raise self._refused(act, method, path, reply)
         return document
 
     def unrefused(self, who: str, act: str, method: str, path: str, remediation: str) -> Iterator[Finding]:
-        """Yield that a request succeeds which must be refused. An error of the server is no refusal."""
+        """Send a request that must be denied, and yield a finding if it succeeds. A server error is not a denial."""
         reply = self.ask(act, method, path, None if method == "GET" else {})
         if HTTPStatus.OK <= reply.status < HTTPStatus.MULTIPLE_CHOICES:
             yield self.finding(NOT_REFUSED, f"{who} can {act}", remediation)
@@ -87,7 +90,7 @@ class Session:
             raise self._refused(act, method, path, reply)
 
     def ask(self, act: str, method: str, path: str, body: JsonObject | bytes | None = None) -> http.Response:
-        """Return the answer, with any status."""
+        """Send a request, and return the response regardless of its status."""
         kind = "application/octet-stream" if isinstance(body, bytes) else "application/json"
         reply = http.request(
             self.vantage,
@@ -103,10 +106,10 @@ class Session:
         if isinstance(body, bytes):
             # A proxy may close the connection before its 413 can be read.
             said = f"a user cannot {act} of {len(body)} bytes: {reply}"
-            finding = self.finding(REQUEST_REFUSED, said, "Check the size limit of its proxy.")
+            finding = self.finding(REQUEST_REFUSED, said, "Check the request size limit of the proxy.")
         else:
             finding = self.finding(UNANSWERED, f"a user cannot {act}: {reply}")
-        # By this symptom, the host's broken certificate explains it.
+        # The "tls" symptom lets a finding about the host's certificate explain this failure.
         is_of_tls = isinstance(reply, Untrusted | TlsFailed)
         raise Found([replace(finding, symptom="tls", hosts=(self.host,)) if is_of_tls else finding])
 
@@ -115,7 +118,7 @@ class Session:
         return Finding.of(rule, Ref("Application", "", self.application), message, remediation=remediation)
 
     def found(self, rule: Rule, message: str, remediation: str | None = None) -> Found:
-        """Return the failure with such a finding."""
+        """Return an exception that carries one finding about the application."""
         return Found([self.finding(rule, message, remediation)])
 
     def _refused(self, act: str, method: str, path: str, reply: http.Response) -> Found:
@@ -123,10 +126,10 @@ class Session:
         # The applications' own errors are JSON.
         is_own, encoded = parsed(reply.body) is not None, [code for code in ("%23", "%2F") if code in place]
         if reply.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-            advice = f"Raise the size limit of {'the application' if is_own else 'its proxy'}."
+            advice = f"Raise the request size limit of {'the application' if is_own else 'the proxy'}."
         elif reply.status == HTTPStatus.BAD_REQUEST and encoded and not is_own:
-            advice = f"Let its proxy pass {' and '.join(encoded)} in a path."
+            advice = f"Configure the proxy to allow {' and '.join(encoded)} in URL paths."
         else:
-            advice = "Read its log." if is_own else "Read the log of its proxy, and its own."
-        said = f"{method} {place} is answered HTTP {reply.status} {' '.join(reply.text[:200].split())}"
+            advice = "Read the application's log." if is_own else "Read the logs of the proxy and the application."
+        said = f"{method} {place} returned HTTP {reply.status} {' '.join(reply.text[:200].split())}"
         return self.found(REQUEST_REFUSED, f"a user cannot {act}: {said.strip()}", advice)

@@ -1,4 +1,4 @@
-"""Why a scenario about an application is unsupported on a cluster."""
+"""Determines whether a cluster supports a scenario about an application."""
 
 from __future__ import annotations
 
@@ -23,9 +23,10 @@ class _Inventory(Protocol):
 
 
 def lacking(name: str, inventory: _Inventory, *, client: bool = False, admin_group: bool = False) -> str:
-    """Return what the application ("Gitea") or the inventory lacks for a scenario; "" if nothing.
+    """Return why a scenario cannot run for an application such as "Gitea", or "" if it can.
 
-    client: the scenario needs the application's client secret; admin_group: it needs a group of administrators.
+    client: the scenario needs the application's OIDC client secret.
+    admin_group: the scenario needs an admin group.
     """
     slug = name.lower()
     party = inventory.relying_parties.get(slug)

@@ -49,12 +49,12 @@ ERRORS: Mapping[str, str] = {
 
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
-    """See `Api.begin`."""
+    """Start an OIDC login, and return the authorization request."""
     return started(walker.get(party.login_start))
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """See `Api.finish`. The error is on the next page, the login page."""
+    """Complete the login at the callback URL. On failure, Gitea shows the error on the login page."""
     answer = walker.get(url)
     page = walker.follow(answer, lambda location: host_of(location) != host_of(url))
     if isinstance(page, NetworkFailure):
@@ -69,7 +69,7 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
-    """See `Api.session`. Without a session Gitea redirects to its login page."""
+    """Return the signed-in user, or "" if Gitea redirects to its login page."""
     page = walker.get(f"https://{host}{_SETTINGS}")
     if isinstance(page, NetworkFailure):
         return page
@@ -84,14 +84,14 @@ def session(walker: Walker, host: str) -> str | NetworkFailure:
 def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
-    """See `Api.account`. The source is the login source's id."""
+    """Return an account, or None if it does not exist. Its `source` is the ID of the login source."""
     what = f"the account {username} of Gitea"
     if access is None:
         raise unseen(what, vantage, "only an administrator may read it")
     page = Walker(vantage, roots).get(
         f"https://{host}/api/v1/users/{quote(username, safe='')}", basic(access)
     )
-    # A 404 of Gitea is JSON; any other page comes from a proxy.
+    # Gitea's own 404 response is JSON; any other 404 comes from a proxy.
     if isinstance(page, Page) and page.status == NOT_FOUND and page.json is not None:
         return None
     found = page.json if isinstance(page, Page) and page.status == OK else None
@@ -102,7 +102,7 @@ def account(
 
 
 def remove(administration: Administration, username: str) -> None:
-    """See `Api.remove`. Everything that the account owns is removed too."""
+    """Remove an account and everything that it owns."""
     path = f"/api/v1/admin/users/{quote(username)}?purge=true"
     administration.call("DELETE", path, headers=basic(administration.access), expected=(204, NOT_FOUND))
 

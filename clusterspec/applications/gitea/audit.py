@@ -1,4 +1,4 @@
-"""What a visitor may do at Gitea, and its settings that are not in app.ini."""
+"""Audits anonymous access to Gitea, and reads the settings that are not in app.ini."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SETUP_OPEN, SIGN_UP_OPEN, Visitor
 
 _CHART = ("gitea_admin", "r8sA8CPHD9!bt6d")
-"""The administrator in the values of its Helm chart."""
+"""The default administrator credentials in Gitea's Helm chart."""
 _PAGE = 50
 _ACCESS_TOKEN = re.compile(r"[0-9a-f]{40}")
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
-    """See `Application.open_to`."""
+    """Yield a finding for each action that an anonymous user can perform in Gitea."""
     page = visitor.ask("/user/sign_up").text
     if re.search(r'name="db_type"', page):
-        yield visitor.may(SETUP_OPEN, "install Gitea anew", "/", "Set INSTALL_LOCK.")
+        yield visitor.may(SETUP_OPEN, "reinstall Gitea", "/", "Set INSTALL_LOCK.")
     elif re.search(r'<input[^>]*name="retype"', page):
         advice = "Set ALLOW_ONLY_EXTERNAL_REGISTRATION or DISABLE_REGISTRATION in [service]."
         yield visitor.may(SIGN_UP_OPEN, "sign up", "/user/sign_up", advice)
@@ -40,7 +40,7 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
             yield visitor.may(ANONYMOUS_READ, f"{what} ({', '.join(names)})", path, remedy)
 
     def password_of(account: str) -> str:
-        """An access token opens the account too, and says nothing about its password."""
+        """Return the account's password, or "" if the credential is an access token, which says nothing about it."""
         held = visitor.password_of(account)
         return "" if _ACCESS_TOKEN.fullmatch(held) else held
 
@@ -48,7 +48,7 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
 
 
 def settings(administration: Administration) -> Settings:
-    """See `Application.settings`. Users come by logins, so only administrators and local accounts are kept."""
+    """Return Gitea's settings. SSO logins create users, so only administrators and local accounts are included."""
 
     def get(path: str, shape: Shape) -> Any:
         headers = basic(administration.access)
@@ -77,7 +77,7 @@ def settings(administration: Administration) -> Settings:
         for each in every("/repos/search?is_private=false", {"full_name": str})
     }
     for hook in every("/admin/hooks?type=all", {"id": int, "active": bool, "config": dict}):
-        # The rest of its URL may be a secret.
+        # Record only the host, because the rest of a webhook URL may be secret.
         host = urlsplit(str(hook["config"].get("url", ""))).hostname
         found[f"Gitea webhook {hook['id']}"] = {
             "host": host,

@@ -1,4 +1,4 @@
-"""Gitea's pages, as the server renders them: nothing here needs scripts or styles.
+"""Browser automation for Gitea (implements `Pages`). The pages are server-rendered and need no scripts or styles.
 
 Source: templates/user/auth/external_auth_methods.tmpl, user/settings/profile.tmpl, base/alert.tmpl.
 """
@@ -37,7 +37,7 @@ _CSRF = "() => window.config?.csrfToken ?? ''"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
-    """See `Pages.begin`: "Sign In" on the front page, which may be the login page itself.
+    """Start a login by clicking "Sign In" on the front page, which may be the login page itself.
 
     With a single login source Gitea redirects to the identity provider by itself.
     """
@@ -50,7 +50,7 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
-    """See `Pages.landed`."""
+    """Return the outcome of a login after the identity provider has redirected back to Gitea."""
     said = [text.strip() for text in page.locator(_COMPLAINTS).all_inner_texts() if text.strip()]
     came = Stuck(place(page.url), page.title(), "Gitea has no session for the user")
     if not site.shows(page):
@@ -62,7 +62,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.is_administrator`: the first page of the site administration (services/context: AdminRequired)."""
+    """Return whether the user can open the site administration (AdminRequired in Gitea's services/context)."""
     answer = page.goto(f"{site.url}{_ADMINISTRATION}", wait_until="domcontentloaded")
     status, location = _first(answer)
     if location:
@@ -71,9 +71,10 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
 
 
 def sign_out(page: Page, site: Site) -> None:
-    """See `Pages.sign_out`. Before 1.26 a POST with the CSRF token ends the session.
+    """End the session.
 
-    Since then it is a page, which may redirect to the identity provider.
+    Before Gitea 1.26 this takes a POST with the CSRF token. Later versions use a GET, which may redirect to the
+    identity provider.
     """
     page.goto(site.url + _SETTINGS, wait_until="domcontentloaded")
     status, _ = ask(page, _LOGOUT, method="POST", headers={"X-Csrf-Token": str(page.evaluate(_CSRF))})
@@ -82,12 +83,12 @@ def sign_out(page: Page, site: Site) -> None:
 
 
 def held(page: Page, site: Site) -> Held:
-    """See `Pages.held`."""
+    """Return the browser's session cookies for Gitea."""
     return cookies_for(page, site)
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.signed_in`. Without a session the user's settings redirect to the login page."""
+    """Return whether the browser has a session. Without one, the settings page redirects to the login page."""
     status, location = _first(page.goto(f"{site.url}{_SETTINGS}", wait_until="domcontentloaded"))
     if status in _SENT_ON and urlsplit(location).path == _LOGIN:
         return False
@@ -99,13 +100,13 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
-    """See `Pages.accepts`."""
+    """Return whether Gitea accepts these saved session cookies."""
     with holding(page, held):
         return signed_in(page, site)
 
 
 def _first(answer: Response | None) -> tuple[int, str]:
-    """Return status and location of the first answer, before any redirect."""
+    """Return the status and Location header of the first response in a redirect chain."""
     request = answer.request if answer else None
     while request and request.redirected_from:
         request = request.redirected_from

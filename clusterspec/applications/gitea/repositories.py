@@ -1,4 +1,4 @@
-"""What a user does with a repository in Gitea, besides git. A request that fails raises `Found`."""
+"""Checks everyday repository operations through Gitea's web API. A failed request raises `Found`."""
 
 from __future__ import annotations
 
@@ -15,37 +15,37 @@ from clusterspec.probes.web.rules import UNANSWERED
 
 CLONE_URL_WRONG = Rule(
     "CloneUrlWrong",
-    summary="Gitea tells users to clone from another address than its own.",
+    summary="Gitea shows a clone URL that differs from its public URL.",
     remediation="Correct ROOT_URL in [server].",
     failing="`ROOT_URL` is still `http://localhost:3000`.",
-    harmless="Its address for SSH has another host.",
+    harmless="The SSH clone URL has a different host.",
     former_reasons=("WrongAddress",),
 )
 PUSH_NOT_SHOWN = Rule(
     "PushNotShown",
-    summary="Gitea accepts a push, and does not show it.",
-    remediation="Check that its Git hooks run: they exist, and their volume is not mounted noexec.",
-    failing="Its volume is mounted `noexec`, so its hooks do not run.",
+    summary="Gitea accepts a push, but does not show the pushed commit.",
+    remediation="Check that Gitea's Git hooks exist and that their volume is not mounted noexec.",
+    failing="Gitea's volume is mounted `noexec`, so its Git hooks do not run.",
     harmless="The commit appears some seconds after the push.",
 )
 WRONG_CONTENT = Rule(
     "WrongContent",
-    summary="Gitea answers a request for a file or an archive with something else.",
-    remediation="Check what its proxy caches or rewrites.",
-    failing="A proxy answers with a cached login page.",
-    harmless="The file's name has a space and a `#`, and the file comes back whole.",
+    summary="Gitea returns the wrong content for a file or an archive.",
+    remediation="Check the caching and rewrite rules of the proxy in front of Gitea.",
+    failing="A proxy returns a cached login page.",
+    harmless="The file name contains a space and a `#`, and the file is returned intact.",
 )
 
 
 _BRANCH, _FILE, _TEXT = "topic/notes", "docs/notes #1.txt", b"written in Gitea\n"
-"""Names that a path has only encoded."""
+"""Test data. The branch and file names need percent-encoding in a URL path."""
 _GZIP = b"\x1f\x8b"
 _OK = 200
 
 
 @dataclass(frozen=True, slots=True)
 class Hosted:
-    """A repository in its owner's session. url: by which it was pushed."""
+    """A Gitea repository, accessed with its owner's session. `url` is the URL that was pushed to."""
 
     session: Session
     url: str
@@ -59,17 +59,23 @@ class Hosted:
         return f"/api/v1/repos{self._name}"
 
     def unshown(self, commit: str) -> Iterator[Finding]:
-        """Yield that Gitea does not know of a push. It learns of one by a Git hook, moments later."""
+        """Yield a finding if the clone URL is wrong or the commit is not shown.
+
+        A Git hook notifies Gitea of a push, so the commit can appear with a short delay.
+        """
         shown = self.session.reads("open a repository", "GET", self._api)
         if shown.get("clone_url") != self.url:
-            said = f"it tells users to clone {shown.get('clone_url')}, and not {self.url}"
+            said = f"the clone URL is {shown.get('clone_url') or 'not set'}; expected {self.url}"
             yield self.session.finding(CLONE_URL_WRONG, said)
         branches = self.session.does("list branches", "GET", f"{self._api}/branches")
         if shown.get("empty") or commit not in branches.text:
-            yield self.session.finding(PUSH_NOT_SHOWN, "it accepts a push, and does not show it")
+            yield self.session.finding(PUSH_NOT_SHOWN, "the push succeeded, but Gitea does not show the commit")
 
     def edit(self) -> Iterator[Finding]:
-        """Commit a file to a new branch as the editor does; yield that it, or an archive, comes back wrong."""
+        """Commit a file to a new branch, like the web editor.
+
+        Yield a finding if the file or archive download is wrong.
+        """
         file, branch = quote(_FILE), quote(_BRANCH, safe="")
         asked = {"content": base64.b64encode(_TEXT).decode(), "branch": "main", "new_branch": _BRANCH}
         self.session.does("commit a file", "POST", f"{self._api}/contents/{file}", asked)
@@ -77,22 +83,22 @@ class Hosted:
         raw = self.session.does("read a file", "GET", f"{self._api}/raw/{file}?ref={branch}")
         archive = self.session.does("download an archive", "GET", f"{self._api}/archive/main.tar.gz")
         if raw.body != _TEXT or not archive.body.startswith(_GZIP):
-            said = "a file or an archive is answered with something else"
+            said = "a downloaded file or archive has the wrong content"
             yield self.session.finding(WRONG_CONTENT, said)
 
     def openings(self, other: Walker) -> Iterator[Finding]:
-        """Yield that a visitor can clone or read it, or that it opens in the session of another user."""
+        """Yield a finding if an anonymous user or a different user can access the private repository."""
         visitor, advice = (
             replace(self.session, headers={}),
-            "Check that its proxy adds no identity to requests.",
+            "Check that the proxy does not add credentials or identity headers to requests.",
         )
         refs = f"{self._name}.git/info/refs?service=git-upload-pack"
         self.session.does("clone a repository", "GET", refs)
-        yield from visitor.unrefused("a visitor", "clone a private repository", "GET", refs, advice)
-        yield from visitor.unrefused("a visitor", "read a private repository", "GET", self._api, advice)
+        yield from visitor.unrefused("an anonymous user", "clone a private repository", "GET", refs, advice)
+        yield from visitor.unrefused("an anonymous user", "read a private repository", "GET", self._api, advice)
         page = other.get(f"https://{self.session.host}{self._name}")
         if not isinstance(page, Page):
-            raise self.session.found(UNANSWERED, f"a user cannot open a page: {page}", "Read its log.")
+            raise self.session.found(UNANSWERED, f"a user cannot open a page: {page}", "Read Gitea's log.")
         if page.status == _OK:
-            advice = "Check which group of the identity provider makes administrators."
+            advice = "Check which identity provider group grants administrator access in Gitea."
             yield self.session.finding(NOT_REFUSED, "another user can open a private repository", advice)

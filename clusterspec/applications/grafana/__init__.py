@@ -1,4 +1,4 @@
-"""Grafana, the dashboards. It does not check the audience of an ID token."""
+"""The adapter for Grafana. Grafana does not check the audience of an ID token."""
 
 from clusterspec.applications.application import Application, SignIn
 from clusterspec.applications.grafana import api, audit, pages

@@ -1,6 +1,6 @@
-"""Grafana's generic OAuth login and its HTTP API. Written from its source: the lab has no Grafana.
+"""Grafana's generic OAuth login and HTTP API. Based on Grafana's source code; the lab does not run Grafana.
 
-It refuses a callback with a redirect to its login page, whose script settings have the error.
+Grafana rejects a callback by redirecting to its login page, which embeds the error in its frontend settings.
 """
 
 from __future__ import annotations
@@ -46,17 +46,17 @@ ERRORS: Mapping[str, str] = {
     "provided state does not match stored state": STATE,
     "failed to get token from provider": CODE,
 }
-"""Every failed exchange of a code has this error, whatever the reason."""
+"""Grafana reports every failed code exchange with the same error, regardless of the reason."""
 _WHY = re.compile(r'"loginError":\s*"([^"]+)"')
 
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
-    """See `Api.begin`."""
+    """Start an OIDC login, and return the authorization request."""
     return started(walker.get(party.login_start))
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """See `Api.finish`."""
+    """Complete the login at the callback URL."""
     page = walker.follow(walker.get(url), lambda location: host_of(location) != host_of(url))
     user = session(walker, host_of(url))
     if isinstance(page, NetworkFailure) or isinstance(user, NetworkFailure):
@@ -67,14 +67,14 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
-    """See `Api.session`."""
+    """Return the signed-in user, or "" if there is no session."""
     return known(walker.get(f"https://{host}/api/user"), "login", walker.vantage)
 
 
 def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
-    """See `Api.account`. Administrators are those of the server and of an organisation."""
+    """Return an account, or None. Both server and organization administrators count as administrators."""
     what = f"the account {username} of Grafana"
     if access is None:
         raise unseen(what, vantage, "only an administrator may read it")
@@ -100,7 +100,7 @@ def account(
 
 
 def remove(administration: Administration, username: str) -> None:
-    """See `Api.remove`. The credential is that of a server administrator."""
+    """Remove an account. This requires a server administrator's credential."""
     headers = basic(administration.access)
     lookup = f"/api/users/lookup?loginOrEmail={quote(username)}"
     status, found = administration.call("GET", lookup, headers=headers, expected=(OK, NOT_FOUND))

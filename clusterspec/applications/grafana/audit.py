@@ -1,4 +1,4 @@
-"""What a visitor may do at Grafana, its settings, and the ends of its tokens. Source: its HTTP API."""
+"""Audits anonymous access to Grafana, and reads its settings and token expiry dates through the HTTP API."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
 _LOGINS = (("admin", "admin"), ("admin", "prom-operator"))
-"""Its own default, and that of kube-prometheus-stack."""
+"""The default credentials of Grafana and of kube-prometheus-stack."""
 _SECTIONS = ("auth", "security", "users")
 _TOKEN = {"name": str, "expiration": str | None}
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
-    """See `Application.open_to`. Its login page has the settings of the front end."""
+    """Yield a finding for each action that an anonymous user can perform. The login page embeds the sign-up setting."""
     if re.search(r'"disableUserSignUp":\s*false', visitor.ask("/login").text):
         yield visitor.may(SIGN_UP_OPEN, "sign up", "/signup", "Set allow_sign_up to false in [users].")
     if visitor.data("/api/search?limit=1", shape=list) is not None:
@@ -41,7 +41,7 @@ def _accounts(administration: Administration) -> list[JsonObject]:
 
 
 def settings(administration: Administration) -> Settings:
-    """See `Application.settings`. Users come by logins, so only administrators of the server are kept."""
+    """Return Grafana's settings. SSO logins create users, so only server administrators are included."""
     sections: JsonObject = _get(administration, "/admin/settings", {"security": dict})
     found: dict[str, object] = {
         f"Grafana setting {name}": each
@@ -54,15 +54,15 @@ def settings(administration: Administration) -> Settings:
         }
     users = _get(administration, "/users?perpage=1000", [{"login": str}])
     found |= {f"Grafana user {each['login']}": {"isAdmin": True} for each in users if each.get("isAdmin")}
-    for each in _accounts(administration):
-        found[f"Grafana account {each['name']}"] = {
-            key: each.get(key) for key in ("role", "isDisabled", "tokens")
+    for account in _accounts(administration):
+        found[f"Grafana account {account['name']}"] = {
+            key: account.get(key) for key in ("role", "isDisabled", "tokens")
         }
     return {name: flat(each) for name, each in found.items()}
 
 
 def ends(administration: Administration) -> Iterator[Expiry]:
-    """See `Application.ends`."""
+    """Yield the expiry dates of the tokens of enabled service accounts."""
     for account in _accounts(administration):
         for each in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN]):
             if each.get("expiration") and not account.get("isDisabled"):

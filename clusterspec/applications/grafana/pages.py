@@ -1,6 +1,6 @@
-"""Grafana's pages with generic OAuth. Source: its documentation (Generic OAuth, HTTP API: User, Organization).
+"""Browser automation for Grafana with generic OAuth (implements `Pages`).
 
-Written from there: the lab has no Grafana.
+Based on Grafana's documentation (Generic OAuth; User and Organization HTTP APIs). The lab does not run Grafana.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _ADMINISTRATOR, _VIEWER = "Admin", "Viewer"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
-    """See `Pages.begin`. Without a session Grafana shows its login page; with `auto_login` it redirects."""
+    """Start a login. Without a session Grafana shows its login page; with `auto_login` it redirects."""
     stuck = site.front(page)
     if stuck:
         return stuck
@@ -42,7 +42,7 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
-    """See `Pages.landed`."""
+    """Return the outcome of a login after the identity provider has redirected back to Grafana."""
     if not site.shows(page):
         return Stuck(place(page.url), page.title(), "Grafana was not reached")
     status, me = ask(page, "/api/user")
@@ -54,34 +54,34 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.is_administrator`: the role Admin in the user's organization; all other users are viewers."""
+    """Return whether the user has the Admin role in an organization. All other users must be Viewers."""
     del site
     status, organizations = ask(page, "/api/user/orgs")
     listed = organizations if status == OK and isinstance(organizations, list) else []
     roles = {str(one.get("role")) for one in listed}
     if roles and roles <= {_ADMINISTRATOR, _VIEWER}:
         return _ADMINISTRATOR in roles
-    return halted(page, f"the user's organizations: HTTP {status}, roles {sorted(roles)}")
+    return halted(page, f"the user's organizations: HTTP {status}, roles {', '.join(sorted(roles)) or 'none'}")
 
 
 def sign_out(page: Page, site: Site) -> None:
-    """See `Pages.sign_out`. With `signout_redirect_url` Grafana redirects to the identity provider."""
+    """End the session. With `signout_redirect_url` Grafana redirects to the identity provider."""
     page.goto(f"{site.url}/logout", wait_until="domcontentloaded")
 
 
 def held(page: Page, site: Site) -> Held:
-    """See `Pages.held`."""
+    """Return the browser's session cookies for Grafana."""
     return cookies_for(page, site)
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.signed_in`."""
-    # A page that never redirects.
+    """Return whether the browser has a valid session."""
+    # Open a page that never redirects, so that the API request is sent from Grafana's origin.
     page.goto(f"{site.url}/api/health", wait_until="domcontentloaded")
     return allowed(page, "Grafana's current user", ask(page, "/api/user")[0], UNAUTHORIZED)
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
-    """See `Pages.accepts`."""
+    """Return whether Grafana accepts these saved session cookies."""
     with holding(page, held):
         return signed_in(page, site)

@@ -1,4 +1,4 @@
-"""Harbor, the image registry. It answers an ID token for another audience with an internal error without a reason."""
+"""The adapter for Harbor. Harbor rejects an ID token for another audience with a generic internal error."""
 
 from clusterspec.applications.application import EMAIL, SOURCE, Application, SignIn
 from clusterspec.applications.harbor import api, audit, pages
@@ -19,7 +19,7 @@ APPLICATION = Application(
     ),
     credential="harbor-admin",
     administrator="admin",
-    # Rights by a group are in the session, not in the account record.
+    # Permissions granted through a group are stored in the session, not in the account record.
     records=frozenset({EMAIL, SOURCE}),
     cookies=("sid",),
     open_to=audit.open_to,

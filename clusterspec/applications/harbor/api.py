@@ -1,6 +1,6 @@
-"""Harbor's OIDC endpoints (`/c/oidc/`) and its API v2.0. Written from its source: the lab has no Harbor.
+"""Harbor's OIDC endpoints (`/c/oidc/`) and its API v2.0. Based on its source code; the lab does not run Harbor.
 
-A refused callback is answered with JSON: {"errors": [{"code": ..., "message": ...}]}.
+A rejected callback returns JSON: {"errors": [{"code": ..., "message": ...}]}.
 """
 
 from __future__ import annotations
@@ -40,12 +40,12 @@ ERRORS: Mapping[str, str] = {"state mismatch": STATE, "invalid_grant": CODE}
 
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
-    """See `Api.begin`."""
+    """Start an OIDC login, and return the authorization request."""
     return started(walker.get(party.login_start))
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """See `Api.finish`."""
+    """Complete the login at the callback URL."""
     answer = walker.get(url)
     if isinstance(answer, NetworkFailure):
         return answer
@@ -59,19 +59,19 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
-    """See `Api.session`."""
+    """Return the signed-in user, or "" if there is no session."""
     return known(walker.get(f"https://{host}{_API}/users/current"), "username", walker.vantage)
 
 
 def _named(username: str) -> str:
-    """The list of users with exactly this name. A search would return the first ten whose names contain it."""
+    """Return the path for an exact username query. The search endpoint would return ten substring matches."""
     return f"{_API}/users?{urlencode({'q': f'username={username}'})}"
 
 
 def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
-    """See `Api.account`. Rights by a group of the identity provider are not in the record, only in the session."""
+    """Return an account, or None. The record omits permissions granted through an identity provider group."""
     what = f"the account {username} of Harbor"
     if access is None:
         raise unseen(what, vantage, "only an administrator may read it")
@@ -88,7 +88,7 @@ def account(
 
 
 def remove(administration: Administration, username: str) -> None:
-    """See `Api.remove`."""
+    """Remove an account if it exists."""
     headers = basic(administration.access)
     shape = [{"username": str, "user_id": int}]
     _, found = administration.call("GET", _named(username), headers=headers, shape=shape)

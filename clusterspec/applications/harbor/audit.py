@@ -1,4 +1,7 @@
-"""What a visitor may do at Harbor, its settings, and the ends of its robots. Source: api/v2.0/swagger.yaml."""
+"""Audits anonymous access to Harbor, and reads its settings and robot account expiry dates.
+
+Based on Harbor's api/v2.0/swagger.yaml.
+"""
 
 from __future__ import annotations
 
@@ -24,14 +27,17 @@ _ROBOT = {"name": str, "expires_at": int | None}
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
-    """See `Application.open_to`. A public proxy cache has only images that are public anyway."""
+    """Yield a finding for each action that an anonymous user can perform.
+
+    Public proxy cache projects are ignored, because their images are public anyway.
+    """
     about: JsonObject = visitor.data(f"{_API}/systeminfo", shape={"auth_mode": str}) or {}
     if about.get("self_registration") and about.get("auth_mode") == "db_auth":
         yield visitor.may(SIGN_UP_OPEN, "sign up", f"{_API}/systeminfo", "Turn self-registration off.")
     projects: list[JsonObject] = visitor.data(f"{_API}/projects?page_size={_PAGE}", shape=[_NAMED]) or []
     if names := [each["name"] for each in projects if each.get("repo_count") and not each.get("registry_id")]:
         what = f"pull the images of the projects {', '.join(names)}"
-        yield visitor.may(ANONYMOUS_READ, what, f"{_API}/projects", "Make them private.")
+        yield visitor.may(ANONYMOUS_READ, what, f"{_API}/projects", "Make these projects private.")
     yield from visitor.defaults(f"{_API}/users/current", ("admin", "Harbor12345"))
 
 
@@ -49,7 +55,7 @@ def _every(administration: Administration, path: str, shape: Shape, **query: str
 
 
 def settings(administration: Administration) -> Settings:
-    """See `Application.settings`."""
+    """Return Harbor's configuration, projects, registries, robot accounts and administrators."""
     configured: JsonObject = _get(administration, "/configurations", {str: dict})
     values = {key: each.get("value", each) for key, each in configured.items()}
     found: dict[str, object] = {"Harbor setting configurations": values}
@@ -67,7 +73,7 @@ def settings(administration: Administration) -> Settings:
 
 
 def _robots(administration: Administration) -> Iterator[JsonObject]:
-    """Those of a project are listed only when that project is asked for."""
+    """Yield all robot accounts. Project-level accounts must be queried separately for each project."""
     yield from _every(administration, "/robots", _ROBOT)
     for each in _every(administration, "/projects", {"project_id": int}):
         yield from _every(
@@ -76,7 +82,7 @@ def _robots(administration: Administration) -> Iterator[JsonObject]:
 
 
 def ends(administration: Administration) -> Iterator[Expiry]:
-    """See `Application.ends`. -1 means never."""
+    """Yield the expiry dates of enabled robot accounts. Harbor uses -1 for an account that never expires."""
     for each in _robots(administration):
         if each.get("expires_at", -1) > 0 and not each.get("disable"):
             yield Expiry(

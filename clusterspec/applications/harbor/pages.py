@@ -1,6 +1,6 @@
-"""Harbor's portal in OIDC mode. Source: src/portal (sign-in.component.html), API v2.0 (swagger.yaml, users/current).
+"""Browser automation for the Harbor portal in OIDC mode (implements `Pages`).
 
-Written from there: the lab has no Harbor.
+Based on src/portal (sign-in.component.html) and API v2.0 (swagger.yaml, users/current). The lab does not run Harbor.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ _ME = f"{_API}/users/current"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
-    """See `Pages.begin`. Without a session the portal shows its login page; with `primary_auth_mode` it redirects."""
+    """Start a login. Without a session the portal shows its login page; with `primary_auth_mode` it redirects."""
     stuck = site.front(page)
     if stuck:
         return stuck
@@ -44,7 +44,7 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
-    """See `Pages.landed`. A refused callback is answered with JSON."""
+    """Return the outcome of a login. Harbor responds to a rejected callback with JSON."""
     if not site.shows(page):
         return Stuck(place(page.url), page.title(), "Harbor was not reached")
     status, me = ask(page, _ME)
@@ -56,9 +56,9 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.is_administrator`: the system's configuration.
+    """Return whether the user can read the system configuration.
 
-    The flags of the session must agree. Harbor's list of users does not show rights by a group.
+    The result must agree with the session's admin flags. Harbor's user list does not show group permissions.
     """
     del site
     status, me = ask(page, _ME)
@@ -67,29 +67,31 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
     may = allowed(page, "the system's configuration", ask(page, f"{_API}/configurations")[0], FORBIDDEN)
     if isinstance(may, Stuck) or may == called:
         return may
-    return halted(page, f"allowed to configure the system: {may}; flagged as an administrator: {called}")
+    if may:
+        return halted(page, "the user can read the system configuration, but is not flagged as an administrator")
+    return halted(page, "the user is flagged as an administrator, but cannot read the system configuration")
 
 
 def sign_out(page: Page, site: Site) -> None:
-    """See `Pages.sign_out`. Since 2.13 the session of an OIDC user ends at a second URL, which a 403 names."""
+    """End the session. Since Harbor 2.13, an OIDC user gets a 403 response that contains a second logout URL."""
     answer = page.goto(f"{site.url}/c/log_out", wait_until="domcontentloaded")
     if answer and answer.status == FORBIDDEN:
         page.goto(urljoin(page.url, answer.json()["redirect_location"]), wait_until="domcontentloaded")
 
 
 def held(page: Page, site: Site) -> Held:
-    """See `Pages.held`."""
+    """Return the browser's session cookies for Harbor."""
     return cookies_for(page, site)
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.signed_in`."""
-    # A page that never redirects.
+    """Return whether the browser has a valid session."""
+    # Open a page that never redirects, so that the API request is sent from Harbor's origin.
     page.goto(f"{site.url}{_API}/systeminfo", wait_until="domcontentloaded")
     return allowed(page, "Harbor's current user", ask(page, _ME)[0], UNAUTHORIZED)
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
-    """See `Pages.accepts`."""
+    """Return whether Harbor accepts these saved session cookies."""
     with holding(page, held):
         return signed_in(page, site)

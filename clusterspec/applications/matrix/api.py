@@ -1,9 +1,9 @@
-"""Matrix Synapse: single sign-on by the client-server API (m.login.sso, m.login.token), and its admin API."""
+"""Synapse's SSO login through the Matrix client-server API (m.login.sso, m.login.token), and its admin API."""
 
 from __future__ import annotations
 
 import hashlib
-import hmac
+import hmac, json
 import secrets
 from typing import TYPE_CHECKING, cast
 from urllib.parse import parse_qs, quote, urlencode, urlsplit
@@ -49,21 +49,21 @@ ERRORS: Mapping[str, str] = {
 }
 """Synapse checks the audience by the claim azp (OpenID Connect Core 3.1.3.7, 4 and 5)."""
 _INVALID: Mapping[str, str] = {"m_forbidden": CODE}
-"""Synapse's error for a login token that was exchanged, or has expired; a rate limit has another one."""
+"""Synapse's error for a used or expired login token. Rate limiting returns a different error."""
 CLIENT_PAGE = "/clusterspec-client"
 """The redirect URL of our client, on the homeserver's host; the page need not exist."""
 
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
-    """See `Api.begin`. The client names the URL that receives its login token."""
+    """Start an SSO login, passing the URL that will receive the login token."""
     back = f"https://{host_of(party.login_start)}{CLIENT_PAGE}"
     page = walker.get(f"{party.login_start}?{urlencode({'redirectUrl': back})}")
-    # Under another host name, Synapse first redirects to its own, for the cookies.
+    # If reached under a different hostname, Synapse first redirects to its own so that it can set cookies.
     return started(walker.follow(page, lambda location: "client_id" in parse_qs(urlsplit(location).query)))
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """See `Api.finish`. The login token is exchanged for a session."""
+    """Complete the login at the callback URL, and exchange the login token for a session."""
     token = login_token(walker, url)
     if isinstance(token, NetworkFailure | Refusal):
         return token
@@ -71,13 +71,13 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 
 def exchange(walker: Walker, host: str, token: str) -> SignedIn | Refusal | NetworkFailure:
-    """Exchange a login token for a session, and return its user; a login token is valid once, for minutes."""
+    """Exchange a short-lived, single-use login token for a session, and return the signed-in user."""
     opened = login(walker, host, token)
     return SignedIn(opened.user) if isinstance(opened, Login) else opened
 
 
 def login(walker: Walker, host: str, token: str) -> Login | Refusal | NetworkFailure:
-    """As `exchange`, with the token of the session."""
+    """Exchange a login token for a session, and return the user with the session's access token."""
     page = walker.post_json(f"https://{host}{_CLIENT}/login", {"type": "m.login.token", "token": token})
     if isinstance(page, NetworkFailure):
         return page
@@ -91,7 +91,10 @@ def login(walker: Walker, host: str, token: str) -> Login | Refusal | NetworkFai
 
 
 def retry_after(error: object) -> float:
-    """Return the seconds that an error asks to wait. By default an address gets five logins, then one in 333 s."""
+    """Return the wait in seconds that a rate limit error requests, or 0 for any other error.
+
+    By default, Synapse allows five logins per address, and then one every 333 s.
+    """
     found = cast("Mapping[str, object]", error if isinstance(error, dict) else {})
     asked = found.get("retry_after_ms")
     if found.get("errcode") != "M_LIMIT_EXCEEDED":
@@ -100,7 +103,7 @@ def retry_after(error: object) -> float:
 
 
 def login_token(walker: Walker, url: str) -> str | Refusal | NetworkFailure:
-    """Return from the identity provider; return the login token, which is in a redirect or in a link."""
+    """Open the callback URL, and return the login token from the resulting redirect or link."""
     page = walker.get(url)
     if isinstance(page, NetworkFailure):
         return page
@@ -116,7 +119,7 @@ def login_token(walker: Walker, url: str) -> str | Refusal | NetworkFailure:
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
-    """See `Api.session`. A session is an access token, not a cookie."""
+    """Return the signed-in user, or "". A Matrix session is an access token, not a cookie."""
     return _user_of(walker, host, {})
 
 
@@ -136,9 +139,10 @@ def offers(walker: Walker, host: str) -> tuple[str, ...] | Page | NetworkFailure
 def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
-    """See `Api.account`. username: "anna", of the server `host` without its first label; or the whole id.
+    """Return an account, or None if it does not exist.
 
-    An administrator's token reads the whole account; without one only the profile is read.
+    `username` is a full Matrix ID or a localpart such as "anna", whose server name is `host` without its first label.
+    With an administrator's token the whole account is read; otherwise only the public profile.
     """
     what = f"the account {username} of Matrix"
     whole = username if username.startswith("@") else f"@{username}:{host.partition('.')[2]}"
@@ -155,7 +159,7 @@ def account(
         if found.get("errcode") in _NOBODY:
             return None
         raise unseen(what, vantage, page)
-    # An administrator reads at least the name; a profile may be empty.
+    # The admin API always returns a name, but a public profile may be empty.
     if not isinstance(page, Page) or page.status != OK or found is None or (access and "name" not in found):
         raise unseen(what, vantage, page)
     mail = [str(each["address"]) for each in parts(found, "threepids") if each.get("medium") == "email"]
@@ -171,9 +175,9 @@ def registration(secret: str, nonce: str, username: str, password: str) -> dict[
 
 
 def remove(administration: Administration, username: str) -> None:
-    """See `Api.remove`. Synapse only deactivates an account, and never gives its name to another user.
+    """Deactivate an account. Synapse cannot delete accounts and never reuses their names.
 
-    The registration secret creates a temporary administrator, which deactivates itself in the end.
+    The registration secret is used to create a temporary administrator, which deactivates itself afterwards.
     """
     user = f"@{username}:{administration.host.partition('.')[2]}"
     profile = f"{_CLIENT}/profile/{quote(user)}"
@@ -197,17 +201,17 @@ def remove(administration: Administration, username: str) -> None:
 
 
 def _deactivate(administration: Administration, user: str, headers: Mapping[str, str]) -> None:
-    """A user who does not exist is no error: a server may hide profiles, or have failed to answer for one."""
+    """Deactivate a user, ignoring a missing one: the earlier profile lookup may have been denied or failed."""
     path = f"/_synapse/admin/v1/deactivate/{quote(user)}"
     status, said = administration.call("POST", path, {"erase": True}, headers, expected=(OK, NOT_FOUND))
     if status == NOT_FOUND and said.get("errcode") not in _NOBODY:
-        raise OSError(f"HTTP {status}: {said}")
+        raise OSError(f"HTTP {status}: {json.dumps(said)}")
 
 
 def _remove_room_and_files(administration: Administration, user: str, headers: Mapping[str, str]) -> None:
-    """They outlive a deactivation. The room is the one whose alias is the user's name; no other is touched."""
+    """Delete the user's uploads and the room whose alias is the user's name. Deactivation keeps both."""
     admin, name = "/_synapse/admin/v1", user.removeprefix("@")
-    # Not by the alias in a path, which a proxy may refuse.
+    # Use a search, because a proxy may reject the percent-encoded alias in a URL path.
     search = f"{admin}/rooms?{urlencode({'search_term': name.partition(':')[0]})}"
     for room in parts(administration.call("GET", search, headers=headers)[1], "rooms"):
         if (room.get("canonical_alias"), room.get("creator")) == (f"#{name}", user):

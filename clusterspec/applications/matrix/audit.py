@@ -1,4 +1,4 @@
-"""What a visitor may do at Synapse. Its settings are in a file from Git, so only the ways to sign in are kept."""
+"""Audits anonymous access to Synapse. Its configuration comes from Git, so only its login methods are recorded."""
 
 from __future__ import annotations
 
@@ -14,11 +14,14 @@ _CLIENT = "/_matrix/client/v3"
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
-    """See `Application.open_to`. An empty registration creates nobody; its answer lists the stages of a real one."""
+    """Yield a finding for each action that an anonymous user can perform.
+
+    An empty registration request creates no user; the response lists the stages that a real one requires.
+    """
     said = parsed(visitor.ask(f"{_CLIENT}/register", {}).body) or {}
     flows = visitor.checked(f"{_CLIENT}/register", said.get("flows", []), [{"stages": [str]}])
     if any("m.login.registration_token" not in each["stages"] for each in flows):
-        advice = "Set enable_registration to false, or registration_requires_token."
+        advice = "Set enable_registration to false, or enable registration_requires_token."
         yield visitor.may(SIGN_UP_OPEN, "sign up", f"{_CLIENT}/register", advice)
     if visitor.data(f"{_CLIENT}/publicRooms?limit=1", shape={"chunk": list}) is not None:
         advice = "Set allow_public_rooms_without_auth to false."
@@ -26,7 +29,7 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
 
 
 def settings(administration: Administration) -> Settings:
-    """See `Application.settings`."""
+    """Return the login flows and identity providers that Synapse offers."""
     flows = administration.call("GET", f"{_CLIENT}/login", shape={"flows": [{"type": str}]})[1]["flows"]
     providers = [one["id"] for each in flows for one in parts(each, "identity_providers")]
     return {"Matrix setting login": flat({"flows": [each["type"] for each in flows], "providers": providers})}

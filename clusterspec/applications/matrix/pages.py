@@ -1,9 +1,9 @@
-"""Matrix' single sign-on for a client without pages, on Synapse's pages.
+"""Browser automation for Matrix SSO (implements `Pages`), using Synapse's pages instead of a web client.
 
 The client opens the server's `login/sso/redirect`. After the identity provider, Synapse asks the user to confirm the
 client (templates/sso_redirect_confirm.html, omitted for listed clients) and redirects to it with a login token, which
-the client exchanges for an access token (Client-Server API, "SSO client login"). Our client is the server's own page of
-versions, so that everything is in one origin; the access token stays in its storage.
+the client exchanges for an access token (Client-Server API, "SSO client login"). The server's `/versions` endpoint acts
+as the client page, so everything shares one origin. The access token stays in that origin's local storage.
 """
 
 from __future__ import annotations
@@ -31,14 +31,14 @@ _TOKEN = f"() => localStorage.getItem('{_KEPT}') ?? ''"
 
 
 def begin(page: Page, site: Site) -> Page:
-    """See `Pages.begin`. There is no front page: the client starts the login."""
+    """Start a login by opening the SSO redirect URL, as a Matrix client does."""
     back = urlencode({"redirectUrl": site.url + _CLIENT})
     page.goto(f"{site.login_start}?{back}", wait_until="domcontentloaded")
     return page
 
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
-    """See `Pages.landed`."""
+    """Confirm the client if Synapse prompts for it, exchange the login token, and return the outcome."""
     if page.locator(_GO_ON).count():
         with page.expect_navigation(wait_until="domcontentloaded"):
             page.locator(_GO_ON).first.click(no_wait_after=True)
@@ -50,13 +50,13 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     body = json.dumps({"type": "m.login.token", "token": token})
     status, found = ask(page, f"{_API}/login", method="POST", body=body)
     if status != OK or not isinstance(found, dict):
-        return Refused("Synapse", f"HTTP {status}: {found}", retry_after(found))
+        return Refused("Synapse", f"HTTP {status}: {json.dumps(found) if found is not None else 'no JSON body'}", retry_after(found))
     page.evaluate(_KEEP, found["access_token"])
     return Greeted(str(found["user_id"]).removeprefix("@").partition(":")[0])
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.is_administrator`: the list of registration tokens. Only a refusal of Synapse's own counts."""
+    """Return whether the user can list registration tokens. A 403 counts only if it comes from Synapse itself."""
     status, said = _present(page, held(page, site), "/_synapse/admin/v1/registration_tokens")
     if status == FORBIDDEN and _REFUSED not in str(said):
         return halted(page, "a proxy in front of Synapse refuses the list of registration tokens")
@@ -64,24 +64,24 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
 
 
 def sign_out(page: Page, site: Site) -> None:
-    """See `Pages.sign_out`."""
+    """Log out, which invalidates the access token."""
     _present(page, held(page, site), f"{_API}/logout", method="POST")
 
 
 def held(page: Page, site: Site) -> Held:
-    """See `Pages.held`."""
+    """Return the access token stored in the browser."""
     if not site.shows(page):
         page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
     return Held(token=str(page.evaluate(_TOKEN)))
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.signed_in`: whether the access token is valid; our client never deletes it."""
+    """Return whether the stored access token is valid. The token remains in storage after logout."""
     return accepts(page, site, held(page, site))
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
-    """See `Pages.accepts`."""
+    """Return whether Synapse accepts this saved access token."""
     if not site.shows(page):
         page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
     status, _ = _present(page, held, f"{_API}/account/whoami")

@@ -1,4 +1,4 @@
-"""What a Matrix client does every day, by the client-server API. A request that fails raises `Found`."""
+"""Everyday Matrix operations through the client-server API. A failed request raises `Found`."""
 
 from __future__ import annotations
 
@@ -12,31 +12,31 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 
 _CLIENT = "/_matrix/client/v3"
 _LONG_POLL_MILLISECONDS = 5000
-_PRIVATE = "Check the join rule and the history visibility that new private rooms get."
+_PRIVATE = "Check the default join rule and history visibility of new private rooms."
 
 
 @dataclass(frozen=True, slots=True)
 class Room:
-    """A room. alias: "#NAME:SERVER"."""
+    """A Matrix room. The alias has the form "#NAME:SERVER"."""
 
     id: str
     alias: str
 
     @property
     def path(self) -> str:
-        """The beginning of the paths about it."""
+        """The prefix of this room's API paths."""
         return f"{_CLIENT}/rooms/{quote(self.id, safe='')}"
 
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """The client of a user, "@NAME:SERVER"."""
+    """A Matrix client for one user. The user ID has the form "@NAME:SERVER"."""
 
     session: Session
     user: str
 
     def create_room(self) -> Room:
-        """Create a private room whose alias is the user's name, by which `api.remove` finds it."""
+        """Create a private room. Its alias is the user's name, so that `api.remove` can find it."""
         name = self.user.removeprefix("@")
         asked = {"preset": "private_chat", "room_alias_name": name.partition(":")[0]}
         return Room(
@@ -49,7 +49,7 @@ class Client:
         return str(self.session.reads("find a room by its alias", "GET", path).get("room_id"))
 
     def openings(self, room: Room) -> Iterator[Finding]:
-        """Yield that the user can read or join a room without an invitation."""
+        """Yield a finding if the user can read or join the room without an invitation."""
         who = "a user without an invitation"
         yield from self.session.unrefused(
             who, "read a private room", "GET", f"{room.path}/messages?dir=b", _PRIVATE
@@ -61,7 +61,7 @@ class Client:
         self.session.does("invite another user", "POST", f"{room.path}/invite", {"user_id": user})
 
     def join(self, room: Room) -> str:
-        """Join a room by its alias; return the position from which `sync` returns what follows."""
+        """Join a room by its alias, and return the sync token to pass to `messages`."""
         self.session.does(
             "join a room by its alias", "POST", f"{_CLIENT}/join/{quote(room.alias, safe='')}", {}
         )
@@ -74,13 +74,13 @@ class Client:
         self.session.does("send a message", "PUT", f"{room.path}/send/m.room.message/file", message)
 
     def messages(self, room: Room, since: str) -> list[JsonObject]:
-        """Return the contents of the messages after a position; without news the server waits for five seconds."""
+        """Return the messages sent since a sync token. The server waits up to five seconds for new events."""
         path = f"{_CLIENT}/sync?since={quote(since)}&timeout={_LONG_POLL_MILLISECONDS}"
         timeline = part(self.session.reads("synchronize", "GET", path), "rooms", "join", room.id, "timeline")
         return [event["content"] for event in parts(timeline, "events") if event["type"] == "m.room.message"]
 
     def download(self, url: str) -> bytes:
-        """Return the file at "mxc://SERVER/ID"; from a server before Matrix 1.11, by the former path."""
+        """Download the file at "mxc://SERVER/ID", using the legacy media path for servers before Matrix 1.11."""
         act, media = "download a file", url.removeprefix("mxc://")
         versions = self.session.reads(act, "GET", "/_matrix/client/versions").get("versions", ())
         root = "/_matrix/client/v1/media" if "v1.11" in versions else "/_matrix/media/v3"

@@ -41,18 +41,18 @@ if TYPE_CHECKING:
 
 MOUNT = "oidc/"
 ADMINISTRATORS = "admin"
-"""The policy of administrators."""
+"""The name of the Vault policy that marks a user as an administrator."""
 _NO_CONTENT = 204
 ERRORS: Mapping[str, str] = {
     "expired or missing oauth state": STATE,
     "invalid_grant": CODE,
     "invalid id_token audiences": AUDIENCE,
 }
-"""Every later failure is reported as an error in exchanging the code, followed by the reason."""
+"""Vault reports every failure after the state check as a code exchange error, followed by the reason."""
 
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
-    """See `Api.begin`. Vault's user interface sends the same request."""
+    """Start an OIDC login with the same request that the Vault UI sends."""
     page = walker.post_json(party.login_start, {"role": party.role or "", "redirect_uri": party.redirect_uri})
     if isinstance(page, NetworkFailure):
         return page
@@ -61,13 +61,16 @@ def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """See `Api.finish`."""
+    """Complete the login at the callback URL."""
     opened = login(walker, url)
     return SignedIn(opened.user) if isinstance(opened, Login) else opened
 
 
 def login(walker: Walker, url: str) -> Login | Refusal | NetworkFailure:
-    """As `finish`, with the token. The page at the redirect URI sends the query to the API, as here."""
+    """Complete the login, and return the user with the token.
+
+    Like the UI, this passes the callback query to the API.
+    """
     page = walker.get(f"https://{host_of(url)}/v1/auth/{MOUNT}oidc/callback?{urlsplit(url).query}")
     if isinstance(page, NetworkFailure):
         return page
@@ -81,7 +84,7 @@ def login(walker: Walker, url: str) -> Login | Refusal | NetworkFailure:
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
-    """See `Api.session`. A session is a token in the answer to the callback, not a cookie."""
+    """Return the signed-in user, or "". A Vault session is a token from the callback response, not a cookie."""
     return _user_of(walker, host, {})
 
 
@@ -94,7 +97,10 @@ def _user_of(walker: Walker, host: str, headers: Mapping[str, str]) -> str | Net
 def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
-    """See `Api.account`. An administrator has the policy `admin`, directly or by a group, as of the last login."""
+    """Return an account, or None if it does not exist.
+
+    A user is an administrator if the entity or one of its groups had the `admin` policy at the last login.
+    """
     what = f"the entity {username} of Vault"
     if access is None:
         raise unseen(what, vantage, "only an administrator may read it")
@@ -122,7 +128,7 @@ def _alias(entity: JsonObject, accessor: str) -> JsonObject:
 
 
 def remove(administration: Administration, username: str) -> None:
-    """See `Api.remove`."""
+    """Remove the user's identity entity if it exists."""
     headers = {"X-Vault-Token": administration.access.secret.reveal()}
     _, mounts = administration.call("GET", "/v1/sys/auth", headers=headers)
     alias = {"alias_name": username, "alias_mount_accessor": mounts["data"][MOUNT]["accessor"]}
@@ -135,7 +141,7 @@ def remove(administration: Administration, username: str) -> None:
 
 class _Asker:
     def __init__(self, walker: Walker, host: str, access: Access, what: str) -> None:
-        self._walker, self._what = walker, what
+        self._walker, self._subject = walker, what
         self._base = f"https://{host}/v1"
         self._headers = {"X-Vault-Token": access.secret.reveal()}
 
@@ -152,5 +158,5 @@ class _Asker:
     def _data(self, page: Page | NetworkFailure) -> JsonObject:
         found = part(page.json or {}, "data") if isinstance(page, Page) and page.status == OK else {}
         if not found:
-            raise unseen(self._what, self._walker.vantage, page)
+            raise unseen(self._subject, self._walker.vantage, page)
         return found

@@ -1,4 +1,4 @@
-"""What a visitor may do at Vault's public name. Its settings are those of `probes.settings.platform`."""
+"""Audits anonymous access to Vault's public hostname. Its settings are read by `probes.settings.platform`."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from clusterspec.probes.strangers.visitor import INTERNALS_PUBLIC, SETUP_OPEN, V
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
-    """See `Application.open_to`."""
+    """Yield a finding for each action that an anonymous user can perform in Vault."""
     if visitor.data("/v1/sys/init") == {"initialized": False}:
-        # A server that has lost its volume, or has not joined the others, says the same as a new one.
+        # A server that has lost its volume or has not joined the cluster also reports that it is uninitialized.
         advice = (
-            "Block the path at the Ingress. Initialize it only if it never had data; else check its storage."
+            "Block the path at the Ingress. Initialize Vault only if it never had data; otherwise check its storage."
         )
         yield visitor.may(SETUP_OPEN, "initialize Vault, and get its keys", "/v1/sys/init", advice)
     for path in ("/v1/sys/metrics", "/v1/sys/in-flight-req"):

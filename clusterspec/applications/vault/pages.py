@@ -1,4 +1,4 @@
-"""Vault's (and OpenBao's) user interface: the identity provider opens in a second window, which then closes.
+"""Browser automation for the Vault and OpenBao UI (implements `Pages`). The identity provider opens in a popup.
 
 The interface stores the token in the browser's local storage, as "vault-<method>☃<cluster>"; it is used from there
 and never leaves the browser.
@@ -21,12 +21,12 @@ if TYPE_CHECKING:
 
 _BUTTON = re.compile(r"sign in with", re.IGNORECASE)
 _METHODS = "select[name=auth-method], select[name=selectedAuthMethod]"
-"""The choice of a method until 1.19, and since."""
+"""Selectors for the auth method dropdown, up to Vault 1.19 and in later versions."""
 _METHOD = "oidc"
 _REVOKE = re.compile(r"^(revoke|confirm)$", re.IGNORECASE)
 _COMPLAINTS = ".message-inline.is-danger, .message.is-danger, .hds-alert--color-critical"
 _FINAL = "login failed"
-"""How the server's refusal of a code reads. Any other complaint may be about an earlier click."""
+"""The error text for a rejected authorization code. Other errors may be left over from an earlier click."""
 _STORED = """() => Object.keys(localStorage).filter(key => key.startsWith("vault-")).map(key => {
     try { return JSON.parse(localStorage.getItem(key)).token; } catch { return null; }
 }).find(Boolean) ?? "" """
@@ -38,12 +38,12 @@ _SELF = "/v1/auth/token/lookup-self"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
-    """See `Pages.begin`. Without a session the front page shows the choice of a method.
+    """Start a login from the auth method page, and return the popup window.
 
-    The interface requests the provider's address half a second after each change of the role; a click before the
-    answer has no effect.
+    The UI requests the provider's URL half a second after each change to the role. Clicks before the response arrives
+    are ignored.
     """
-    # A full page load: between its own pages the interface may only replace the content.
+    # Force a full page load, because navigation within the UI may only replace the content.
     page.goto("about:blank")
     stuck = site.front(page)
     if stuck:
@@ -59,14 +59,14 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 
 def _opened(page: Page) -> Page:
-    """Click the button and return the window that opens, by whichever click."""
+    """Click the sign-in button, retrying once, and return the popup window."""
     button = page.get_by_role("button", name=_BUTTON)
     with page.expect_popup() as opened:
         button.click()
         with suppress(BrowserTimedOut):
             if not opened.is_done():
                 page.wait_for_event("popup", timeout=_AGAIN)
-        # If the first click's window is only late, the button accepts no second one.
+        # If the popup is merely slow, the button is disabled and the second click times out.
         with suppress(BrowserTimedOut):
             if not opened.is_done():
                 button.click(timeout=_AGAIN)
@@ -74,7 +74,7 @@ def _opened(page: Page) -> Page:
 
 
 def _choose(page: Page, site: Site) -> None:
-    """Choose the method; by its URL where methods have tabs, or where it is already selected."""
+    """Select the OIDC auth method. Navigate by URL if the UI uses tabs or OIDC is already selected."""
     methods = page.locator(_METHODS)
     methods.or_(page.get_by_role("button", name=_BUTTON)).first.wait_for()
     if methods.count() and methods.input_value() != _METHOD:
@@ -90,7 +90,7 @@ def _is_start(reply: Response, site: Site) -> bool:
 
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
-    """See `Pages.landed`."""
+    """Wait for the Vault UI to open or reject the login, and return the outcome."""
     refusals = page.locator(_COMPLAINTS).filter(has_text=_FINAL)
     with suppress(NeverHappened):
         eventually(
@@ -116,19 +116,19 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.is_administrator`: the list of all policies. An invalid token is refused too."""
+    """Return whether the user can list all policies. An invalid token is also denied, so the token is checked too."""
     mine = held(page, site)
     may = allowed(
         page, "the list of policies", _present(page, mine, "/v1/sys/policies/acl?list=true")[0], FORBIDDEN
     )
     good = accepts(page, site, mine)
     if may is False and good is not True:
-        return good or halted(page, "the token of the request for the list of policies is not valid")
+        return good or halted(page, "the token used to list the policies is not valid")
     return may
 
 
 def sign_out(page: Page, site: Site) -> None:
-    """See `Pages.sign_out`: "Revoke token". After "Log out" the token would stay valid until its TTL ends."""
+    """End the session with "Revoke token". "Log out" would leave the token valid until its TTL expires."""
     del site
     page.get_by_role("button", name="User menu").first.click()
     page.get_by_role("button", name="Revoke token").click()
@@ -138,20 +138,20 @@ def sign_out(page: Page, site: Site) -> None:
 
 
 def held(page: Page, site: Site) -> Held:
-    """See `Pages.held`."""
+    """Return the token stored in the browser."""
     if not site.shows(page):
         page.goto(f"{site.url}/ui/", wait_until="domcontentloaded")
     return Held(token=str(page.evaluate(_STORED)))
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.signed_in`: whether the window has a valid token."""
+    """Return whether the browser has a valid token."""
     mine = held(page, site)
     return accepts(page, site, mine) if mine else False
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
-    """See `Pages.accepts`."""
+    """Return whether Vault accepts this saved token."""
     del site
     return allowed(page, "the token itself", _present(page, held, _SELF)[0], FORBIDDEN)
 
