@@ -2,5 +2,5 @@
 
 import pkgutil
 
-NAMES = tuple(sorted(each.name for each in pkgutil.iter_modules(__path__) if each.ispkg))
+NAMES = tuple(sorted(module.name for module in pkgutil.iter_modules(__path__) if module.ispkg))
 """The subpackage names, which are also the keys of the inventory's ``[relying_parties]`` table."""

@@ -38,7 +38,9 @@ NOT_REFUSED = Rule(
 
 
 _TIMEOUT_SECONDS = 30.0
-_REFUSING = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND, *http.REDIRECTS})
+_DENIAL_STATUSES = frozenset(
+    {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND, *http.REDIRECTS}
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +71,7 @@ class Session:
         """Send a request that must succeed, and return the response."""
         reply = self.ask(act, method, path, body)
         if not HTTPStatus.OK <= reply.status < HTTPStatus.MULTIPLE_CHOICES:
-            raise self._refused(act, method, path, reply)
+            raise self._build_request_error(act, method, path, reply)
         return reply
 
     def reads(
@@ -78,7 +80,7 @@ class Session:
         """Send a request that must succeed, and return the JSON object in the response."""
         reply = self.does(act, method, path, body)
         if (document := parsed(reply.body)) is None:
-            raise self._refused(act, method, path, reply)
+            raise self._build_request_error(act, method, path, reply)
         return document
 
     def unrefused(self, who: str, act: str, method: str, path: str, remediation: str) -> Iterator[Finding]:
@@ -86,18 +88,18 @@ class Session:
         reply = self.ask(act, method, path, None if method == "GET" else {})
         if HTTPStatus.OK <= reply.status < HTTPStatus.MULTIPLE_CHOICES:
             yield self.finding(NOT_REFUSED, f"{who} can {act}", remediation)
-        elif reply.status not in _REFUSING:
-            raise self._refused(act, method, path, reply)
+        elif reply.status not in _DENIAL_STATUSES:
+            raise self._build_request_error(act, method, path, reply)
 
     def ask(self, act: str, method: str, path: str, body: JsonObject | bytes | None = None) -> http.Response:
         """Send a request, and return the response regardless of its status."""
-        kind = "application/octet-stream" if isinstance(body, bytes) else "application/json"
+        content_type = "application/octet-stream" if isinstance(body, bytes) else "application/json"
         reply = http.request(
             self.vantage,
             method,
             f"https://{self.host}{path}",
             verify=self.roots,
-            headers={"Content-Type": kind, **self.headers},
+            headers={"Content-Type": content_type, **self.headers},
             body=body if body is None or isinstance(body, bytes) else json.dumps(body).encode(),
             timeout=_TIMEOUT_SECONDS,
         )
@@ -105,13 +107,13 @@ class Session:
             return reply
         if isinstance(body, bytes):
             # A proxy may close the connection before its 413 can be read.
-            said = f"a user cannot {act} of {len(body)} bytes: {reply}"
-            finding = self.finding(REQUEST_REFUSED, said, "Check the request size limit of the proxy.")
+            message = f"a user cannot {act} of {len(body)} bytes: {reply}"
+            finding = self.finding(REQUEST_REFUSED, message, "Check the request size limit of the proxy.")
         else:
             finding = self.finding(UNANSWERED, f"a user cannot {act}: {reply}")
         # The "tls" symptom lets a finding about the host's certificate explain this failure.
-        is_of_tls = isinstance(reply, Untrusted | TlsFailed)
-        raise Found([replace(finding, symptom="tls", hosts=(self.host,)) if is_of_tls else finding])
+        is_tls_failure = isinstance(reply, Untrusted | TlsFailed)
+        raise Found([replace(finding, symptom="tls", hosts=(self.host,)) if is_tls_failure else finding])
 
     def finding(self, rule: Rule, message: str, remediation: str | None = None) -> Finding:
         """Return a finding about the application."""
@@ -121,15 +123,22 @@ class Session:
         """Return an exception that carries one finding about the application."""
         return Found([self.finding(rule, message, remediation)])
 
-    def _refused(self, act: str, method: str, path: str, reply: http.Response) -> Found:
-        place = path.partition("?")[0]
+    def _build_request_error(self, act: str, method: str, path: str, reply: http.Response) -> Found:
+        bare_path = path.partition("?")[0]
         # The applications' own errors are JSON.
-        is_own, encoded = parsed(reply.body) is not None, [code for code in ("%23", "%2F") if code in place]
+        is_from_application, encoded = (
+            parsed(reply.body) is not None,
+            [code for code in ("%23", "%2F") if code in bare_path],
+        )
         if reply.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-            advice = f"Raise the request size limit of {'the application' if is_own else 'the proxy'}."
-        elif reply.status == HTTPStatus.BAD_REQUEST and encoded and not is_own:
+            advice = f"Raise the request size limit of {'the application' if is_from_application else 'the proxy'}."
+        elif reply.status == HTTPStatus.BAD_REQUEST and encoded and not is_from_application:
             advice = f"Configure the proxy to allow {' and '.join(encoded)} in URL paths."
         else:
-            advice = "Read the application's log." if is_own else "Read the logs of the proxy and the application."
-        said = f"{method} {place} returned HTTP {reply.status} {' '.join(reply.text[:200].split())}"
-        return self.found(REQUEST_REFUSED, f"a user cannot {act}: {said.strip()}", advice)
+            advice = (
+                "Read the application's log."
+                if is_from_application
+                else "Read the logs of the proxy and the application."
+            )
+        message = f"{method} {bare_path} returned HTTP {reply.status} {' '.join(reply.text[:200].split())}"
+        return self.found(REQUEST_REFUSED, f"a user cannot {act}: {message.strip()}", advice)

@@ -55,17 +55,17 @@ def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
     """Complete the login at the callback URL. On failure, Gitea shows the error on the login page."""
-    answer = walker.get(url)
-    page = walker.follow(answer, lambda location: host_of(location) != host_of(url))
+    response = walker.get(url)
+    page = walker.follow(response, lambda location: host_of(location) != host_of(url))
     if isinstance(page, NetworkFailure):
         return page
     user = session(walker, host_of(url))
     if isinstance(user, NetworkFailure):
         return user
-    said = written(page.text, "flash-error", "status-page-error", "title")
+    message = written(page.text, "flash-error", "status-page-error", "title")
     if user and "flash-error" not in page.text:
         return SignedIn(user)
-    return Refusal(page.status, said, user, reason(said, ERRORS))
+    return Refusal(page.status, message, user, reason(message, ERRORS))
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
@@ -75,30 +75,32 @@ def session(walker: Walker, host: str) -> str | NetworkFailure:
         return page
     if urlsplit(page.location).path == _LOGIN:
         return ""
-    names = [each.attributes for each in elements(page.text) if each.attributes.get("id") == "username"]
-    if page.status != OK or not names:
+    username_inputs = [
+        element.attributes for element in elements(page.text) if element.attributes.get("id") == "username"
+    ]
+    if page.status != OK or not username_inputs:
         raise unseen("the signed-in user", walker.vantage, page)
-    return names[0].get("value", "")
+    return username_inputs[0].get("value", "")
 
 
 def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
     """Return an account, or None if it does not exist. Its `source` is the ID of the login source."""
-    what = f"the account {username} of Gitea"
+    subject = f"the account {username} of Gitea"
     if access is None:
-        raise unseen(what, vantage, "only an administrator may read it")
+        raise unseen(subject, vantage, "only an administrator may read it")
     page = Walker(vantage, roots).get(
         f"https://{host}/api/v1/users/{quote(username, safe='')}", basic(access)
     )
     # Gitea's own 404 response is JSON; any other 404 comes from a proxy.
     if isinstance(page, Page) and page.status == NOT_FOUND and page.json is not None:
         return None
-    found = page.json if isinstance(page, Page) and page.status == OK else None
-    if found is None or "is_admin" not in found:
-        raise unread(what, vantage, page)
-    source = f"source {found.get('source_id')}" if found.get("source_id") else ""
-    return Account(str(found["login"]), str(found.get("email", "")), bool(found["is_admin"]), source)
+    user = page.json if isinstance(page, Page) and page.status == OK else None
+    if user is None or "is_admin" not in user:
+        raise unread(subject, vantage, page)
+    source = f"source {user.get('source_id')}" if user.get("source_id") else ""
+    return Account(str(user["login"]), str(user.get("email", "")), bool(user["is_admin"]), source)
 
 
 def remove(administration: Administration, username: str) -> None:
@@ -110,6 +112,6 @@ def remove(administration: Administration, username: str) -> None:
 def admin_groups(api: Api, namespace: str) -> tuple[str, ...]:
     """Return the admin groups that the ConfigMap "gitea" configures: `gitea admin auth … --admin-group GROUP`."""
     path = f"/api/v1/namespaces/{namespace}/configmaps/gitea"
-    found = api.get(f"the ConfigMap {namespace}/gitea", path, optional=True) or {}
-    texts = map(str, part(found, "data").values())
+    config_map = api.get(f"the ConfigMap {namespace}/gitea", path, optional=True) or {}
+    texts = map(str, part(config_map, "data").values())
     return tuple(value for text in texts for name, value in options(text) if name == "--admin-group")

@@ -16,9 +16,9 @@ from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SETUP_OPEN, SIGN_UP_OPEN, Visitor
 
-_CHART = ("gitea_admin", "r8sA8CPHD9!bt6d")
+_CHART_DEFAULT_LOGIN = ("gitea_admin", "r8sA8CPHD9!bt6d")
 """The default administrator credentials in Gitea's Helm chart."""
-_PAGE = 50
+_PAGE_SIZE = 50
 _ACCESS_TOKEN = re.compile(r"[0-9a-f]{40}")
 
 
@@ -30,21 +30,21 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     elif re.search(r'<input[^>]*name="retype"', page):
         advice = "Set ALLOW_ONLY_EXTERNAL_REGISTRATION or DISABLE_REGISTRATION in [service]."
         yield visitor.may(SIGN_UP_OPEN, "sign up", "/user/sign_up", advice)
-    for path, key, what, advice in (
+    for path, key, action, advice in (
         ("/api/v1/repos/search", "full_name", "read the repositories", "Make them private"),
         ("/api/v1/users/search", "login", "list the users", "Set REQUIRE_SIGNIN_VIEW in [service.explore]"),
     ):
-        shown = visitor.data(f"{path}?limit=5", shape={"data": [{key: str}]})
-        if names := [each[key] for each in parts(shown or {}, "data")]:
+        search_results = visitor.data(f"{path}?limit=5", shape={"data": [{key: str}]})
+        if names := [entry[key] for entry in parts(search_results or {}, "data")]:
             remedy = f"{advice}, or set REQUIRE_SIGNIN_VIEW in [service]."
-            yield visitor.may(ANONYMOUS_READ, f"{what} ({', '.join(names)})", path, remedy)
+            yield visitor.may(ANONYMOUS_READ, f"{action} ({', '.join(names)})", path, remedy)
 
     def password_of(account: str) -> str:
         """Return the account's password, or "" if the credential is an access token, which says nothing about it."""
-        held = visitor.password_of(account)
-        return "" if _ACCESS_TOKEN.fullmatch(held) else held
+        credential = visitor.password_of(account)
+        return "" if _ACCESS_TOKEN.fullmatch(credential) else credential
 
-    yield from replace(visitor, password_of=password_of).defaults("/api/v1/user", _CHART)
+    yield from replace(visitor, password_of=password_of).defaults("/api/v1/user", _CHART_DEFAULT_LOGIN)
 
 
 def settings(administration: Administration) -> Settings:
@@ -54,36 +54,38 @@ def settings(administration: Administration) -> Settings:
         headers = basic(administration.access)
         return administration.call("GET", f"/api/v1{path}", headers=headers, shape=shape)[1]
 
-    def every(path: str, shape: Shape) -> Iterator[JsonObject]:
+    def paginate(path: str, shape: Shape) -> Iterator[JsonObject]:
         for page in count(1):
-            asked = f"{path}{'&' if '?' in path else '?'}limit={_PAGE}&page={page}"
+            page_path = f"{path}{'&' if '?' in path else '?'}limit={_PAGE_SIZE}&page={page}"
             is_search = path.startswith("/repos/search")
-            items = get(asked, {"data": [shape]})["data"] if is_search else get(asked, [shape])
+            items = get(page_path, {"data": [shape]})["data"] if is_search else get(page_path, [shape])
             yield from items
-            if len(items) < _PAGE:
+            if len(items) < _PAGE_SIZE:
                 return
 
-    found: dict[str, object] = {"Gitea setting repository": get("/settings/repository", {str: ANY})}
-    for user in every("/admin/users", {"login": str, "is_admin": bool}):
+    settings_by_object: dict[str, object] = {
+        "Gitea setting repository": get("/settings/repository", {str: ANY})
+    }
+    for user in paginate("/admin/users", {"login": str, "is_admin": bool}):
         if user["is_admin"] or not user.get("source_id"):
             keys = ("is_admin", "active", "prohibit_login", "restricted", "visibility", "email")
-            found[f"Gitea user {user['login']}"] = {key: user.get(key) for key in keys}
-    found |= {
-        f"Gitea organization {each['username']}": {"visibility": each["visibility"]}
-        for each in every("/admin/orgs", {"username": str, "visibility": str})
+            settings_by_object[f"Gitea user {user['login']}"] = {key: user.get(key) for key in keys}
+    settings_by_object |= {
+        f"Gitea organization {organization['username']}": {"visibility": organization["visibility"]}
+        for organization in paginate("/admin/orgs", {"username": str, "visibility": str})
     }
-    found |= {
-        f"Gitea repository {each['full_name']}": {"private": False}
-        for each in every("/repos/search?is_private=false", {"full_name": str})
+    settings_by_object |= {
+        f"Gitea repository {repository['full_name']}": {"private": False}
+        for repository in paginate("/repos/search?is_private=false", {"full_name": str})
     }
-    for hook in every("/admin/hooks?type=all", {"id": int, "active": bool, "config": dict}):
+    for hook in paginate("/admin/hooks?type=all", {"id": int, "active": bool, "config": dict}):
         # Record only the host, because the rest of a webhook URL may be secret.
         host = urlsplit(str(hook["config"].get("url", ""))).hostname
-        found[f"Gitea webhook {hook['id']}"] = {
+        settings_by_object[f"Gitea webhook {hook['id']}"] = {
             "host": host,
             "active": hook["active"],
             "events": hook["events"],
         }
-    for token in every(f"/users/{administration.access.name}/tokens", {"name": str}):
-        found[f"Gitea token {token['name']}"] = {"scopes": token.get("scopes")}
-    return {name: flat(each) for name, each in found.items()}
+    for token in paginate(f"/users/{administration.access.name}/tokens", {"name": str}):
+        settings_by_object[f"Gitea token {token['name']}"] = {"scopes": token.get("scopes")}
+    return {name: flat(values) for name, values in settings_by_object.items()}

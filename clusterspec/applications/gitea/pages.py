@@ -26,13 +26,13 @@ from clusterspec.probes.browser.site import (
 if TYPE_CHECKING:
     from playwright.sync_api import Page, Response
 
-_COMPLAINTS = ".flash-error, .flash-message.flash-error, .ui.negative.message"
-_NAME = "input#username"
+_ERROR_SELECTOR = ".flash-error, .flash-message.flash-error, .ui.negative.message"
+_USERNAME_INPUT = "input#username"
 _ADMINISTRATION = "/-/admin"
 _LOGIN = "/user/login"
 _SETTINGS = "/user/settings"
 _LOGOUT = "/user/logout"
-_SENT_ON = frozenset({302, 303, 307})
+_REDIRECT_STATUSES = frozenset({302, 303, 307})
 _CSRF = "() => window.config?.csrfToken ?? ''"
 
 
@@ -51,20 +51,20 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login after the identity provider has redirected back to Gitea."""
-    said = [text.strip() for text in page.locator(_COMPLAINTS).all_inner_texts() if text.strip()]
-    came = Stuck(place(page.url), page.title(), "Gitea has no session for the user")
+    messages = [text.strip() for text in page.locator(_ERROR_SELECTOR).all_inner_texts() if text.strip()]
+    no_session = Stuck(place(page.url), page.title(), "Gitea has no session for the user")
     if not site.shows(page):
-        return came
+        return no_session
     page.goto(f"{site.url}/user/settings", wait_until="domcontentloaded")
-    if page.locator(_NAME).count():
-        return Greeted(page.locator(_NAME).first.input_value())
-    return Refused("Gitea", " ".join(said)) if said else came
+    if page.locator(_USERNAME_INPUT).count():
+        return Greeted(page.locator(_USERNAME_INPUT).first.input_value())
+    return Refused("Gitea", " ".join(messages)) if messages else no_session
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user can open the site administration (AdminRequired in Gitea's services/context)."""
-    answer = page.goto(f"{site.url}{_ADMINISTRATION}", wait_until="domcontentloaded")
-    status, location = _first(answer)
+    response = page.goto(f"{site.url}{_ADMINISTRATION}", wait_until="domcontentloaded")
+    status, location = _read_first_response(response)
     if location:
         return halted(page, f"the site administration redirects to {place(location)}")
     return allowed(page, "the site administration", status, FORBIDDEN)
@@ -89,10 +89,12 @@ def held(page: Page, site: Site) -> Held:
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
     """Return whether the browser has a session. Without one, the settings page redirects to the login page."""
-    status, location = _first(page.goto(f"{site.url}{_SETTINGS}", wait_until="domcontentloaded"))
-    if status in _SENT_ON and urlsplit(location).path == _LOGIN:
+    status, location = _read_first_response(
+        page.goto(f"{site.url}{_SETTINGS}", wait_until="domcontentloaded")
+    )
+    if status in _REDIRECT_STATUSES and urlsplit(location).path == _LOGIN:
         return False
-    if status == OK and page.locator(_NAME).count():
+    if status == OK and page.locator(_USERNAME_INPUT).count():
         return True
     return halted(
         page, f"the user's settings: HTTP {status}, neither the settings nor a redirect to the login page"
@@ -105,9 +107,9 @@ def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
         return signed_in(page, site)
 
 
-def _first(answer: Response | None) -> tuple[int, str]:
+def _read_first_response(response: Response | None) -> tuple[int, str]:
     """Return the status and Location header of the first response in a redirect chain."""
-    request = answer.request if answer else None
+    request = response.request if response else None
     while request and request.redirected_from:
         request = request.redirected_from
     first = request.response() if request else None

@@ -63,13 +63,15 @@ class Hosted:
 
         A Git hook notifies Gitea of a push, so the commit can appear with a short delay.
         """
-        shown = self.session.reads("open a repository", "GET", self._api)
-        if shown.get("clone_url") != self.url:
-            said = f"the clone URL is {shown.get('clone_url') or 'not set'}; expected {self.url}"
-            yield self.session.finding(CLONE_URL_WRONG, said)
+        repository = self.session.reads("open a repository", "GET", self._api)
+        if repository.get("clone_url") != self.url:
+            message = f"the clone URL is {repository.get('clone_url') or 'not set'}; expected {self.url}"
+            yield self.session.finding(CLONE_URL_WRONG, message)
         branches = self.session.does("list branches", "GET", f"{self._api}/branches")
-        if shown.get("empty") or commit not in branches.text:
-            yield self.session.finding(PUSH_NOT_SHOWN, "the push succeeded, but Gitea does not show the commit")
+        if repository.get("empty") or commit not in branches.text:
+            yield self.session.finding(
+                PUSH_NOT_SHOWN, "the push succeeded, but Gitea does not show the commit"
+            )
 
     def edit(self) -> Iterator[Finding]:
         """Commit a file to a new branch, like the web editor.
@@ -77,25 +79,27 @@ class Hosted:
         Yield a finding if the file or archive download is wrong.
         """
         file, branch = quote(_FILE), quote(_BRANCH, safe="")
-        asked = {"content": base64.b64encode(_TEXT).decode(), "branch": "main", "new_branch": _BRANCH}
-        self.session.does("commit a file", "POST", f"{self._api}/contents/{file}", asked)
+        payload = {"content": base64.b64encode(_TEXT).decode(), "branch": "main", "new_branch": _BRANCH}
+        self.session.does("commit a file", "POST", f"{self._api}/contents/{file}", payload)
         self.session.does("open a branch", "GET", f"{self._api}/branches/{branch}")
         raw = self.session.does("read a file", "GET", f"{self._api}/raw/{file}?ref={branch}")
         archive = self.session.does("download an archive", "GET", f"{self._api}/archive/main.tar.gz")
         if raw.body != _TEXT or not archive.body.startswith(_GZIP):
-            said = "a downloaded file or archive has the wrong content"
-            yield self.session.finding(WRONG_CONTENT, said)
+            message = "a downloaded file or archive has the wrong content"
+            yield self.session.finding(WRONG_CONTENT, message)
 
     def openings(self, other: Walker) -> Iterator[Finding]:
         """Yield a finding if an anonymous user or a different user can access the private repository."""
-        visitor, advice = (
+        anonymous, advice = (
             replace(self.session, headers={}),
             "Check that the proxy does not add credentials or identity headers to requests.",
         )
         refs = f"{self._name}.git/info/refs?service=git-upload-pack"
         self.session.does("clone a repository", "GET", refs)
-        yield from visitor.unrefused("an anonymous user", "clone a private repository", "GET", refs, advice)
-        yield from visitor.unrefused("an anonymous user", "read a private repository", "GET", self._api, advice)
+        yield from anonymous.unrefused("an anonymous user", "clone a private repository", "GET", refs, advice)
+        yield from anonymous.unrefused(
+            "an anonymous user", "read a private repository", "GET", self._api, advice
+        )
         page = other.get(f"https://{self.session.host}{self._name}")
         if not isinstance(page, Page):
             raise self.session.found(UNANSWERED, f"a user cannot open a page: {page}", "Read Gitea's log.")

@@ -47,7 +47,7 @@ ERRORS: Mapping[str, str] = {
     "failed to get token from provider": CODE,
 }
 """Grafana reports every failed code exchange with the same error, regardless of the reason."""
-_WHY = re.compile(r'"loginError":\s*"([^"]+)"')
+_LOGIN_ERROR = re.compile(r'"loginError":\s*"([^"]+)"')
 
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
@@ -61,9 +61,13 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
     user = session(walker, host_of(url))
     if isinstance(page, NetworkFailure) or isinstance(user, NetworkFailure):
         return page if isinstance(page, NetworkFailure) else cast("NetworkFailure", user)
-    why = _WHY.search(page.text)
-    said = why.group(1) if why else errors(page.json) or written(page.text, "title")
-    return Refusal(page.status, said, user, reason(said, ERRORS)) if why or not user else SignedIn(user)
+    error_match = _LOGIN_ERROR.search(page.text)
+    message = error_match.group(1) if error_match else errors(page.json) or written(page.text, "title")
+    return (
+        Refusal(page.status, message, user, reason(message, ERRORS))
+        if error_match or not user
+        else SignedIn(user)
+    )
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
@@ -75,27 +79,27 @@ def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
     """Return an account, or None. Both server and organization administrators count as administrators."""
-    what = f"the account {username} of Grafana"
+    subject = f"the account {username} of Grafana"
     if access is None:
-        raise unseen(what, vantage, "only an administrator may read it")
+        raise unseen(subject, vantage, "only an administrator may read it")
     walker, headers = Walker(vantage, roots), basic(access)
     query = urlencode({"loginOrEmail": username})
     page = walker.get(f"https://{host}/api/users/lookup?{query}", headers)
     if isinstance(page, Page) and page.status == NOT_FOUND and page.json is not None:
         return None
-    number = page.json.get("id") if isinstance(page, Page) and page.status == OK and page.json else None
+    user_id = page.json.get("id") if isinstance(page, Page) and page.status == OK and page.json else None
     # The lookup leaves out `authLabels`.
-    whole = page if number is None else walker.get(f"https://{host}/api/users/{number}", headers)
-    found = whole.json if isinstance(whole, Page) and whole.status == OK else None
-    if found is None or "login" not in found:
-        raise unread(what, vantage, whole)
-    orgs = walker.get(f"https://{host}/api/users/{found['id']}/orgs", headers)
-    roles = {str(each.get("role")) for each in objects_of(orgs, what, vantage)}
+    details = page if user_id is None else walker.get(f"https://{host}/api/users/{user_id}", headers)
+    user = details.json if isinstance(details, Page) and details.status == OK else None
+    if user is None or "login" not in user:
+        raise unread(subject, vantage, details)
+    orgs = walker.get(f"https://{host}/api/users/{user['id']}/orgs", headers)
+    roles = {str(organization.get("role")) for organization in objects_of(orgs, subject, vantage)}
     return Account(
-        str(found["login"]),
-        str(found.get("email", "")),
-        bool(found.get("isGrafanaAdmin")) or ADMINISTRATOR in roles,
-        ", ".join(texts(found, "authLabels")),
+        str(user["login"]),
+        str(user.get("email", "")),
+        bool(user.get("isGrafanaAdmin")) or ADMINISTRATOR in roles,
+        ", ".join(texts(user, "authLabels")),
     )
 
 
@@ -103,6 +107,6 @@ def remove(administration: Administration, username: str) -> None:
     """Remove an account. This requires a server administrator's credential."""
     headers = basic(administration.access)
     lookup = f"/api/users/lookup?loginOrEmail={quote(username)}"
-    status, found = administration.call("GET", lookup, headers=headers, expected=(OK, NOT_FOUND))
+    status, user = administration.call("GET", lookup, headers=headers, expected=(OK, NOT_FOUND))
     if status == OK:
-        administration.call("DELETE", f"/api/admin/users/{found['id']}", headers=headers)
+        administration.call("DELETE", f"/api/admin/users/{user['id']}", headers=headers)

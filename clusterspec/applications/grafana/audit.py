@@ -16,7 +16,7 @@ from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
-_LOGINS = (("admin", "admin"), ("admin", "prom-operator"))
+_DEFAULT_LOGINS = (("admin", "admin"), ("admin", "prom-operator"))
 """The default credentials of Grafana and of kube-prometheus-stack."""
 _SECTIONS = ("auth", "security", "users")
 _TOKEN = {"name": str, "expiration": str | None}
@@ -28,14 +28,14 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
         yield visitor.may(SIGN_UP_OPEN, "sign up", "/signup", "Set allow_sign_up to false in [users].")
     if visitor.data("/api/search?limit=1", shape=list) is not None:
         yield visitor.may(ANONYMOUS_READ, "read the dashboards", "/api/search", "Disable [auth.anonymous].")
-    yield from visitor.defaults("/api/admin/stats", *_LOGINS)
+    yield from visitor.defaults("/api/admin/stats", *_DEFAULT_LOGINS)
 
 
 def _get(administration: Administration, path: str, shape: Shape) -> Any:
     return administration.call("GET", f"/api{path}", headers=basic(administration.access), shape=shape)[1]
 
 
-def _accounts(administration: Administration) -> list[JsonObject]:
+def _list_service_accounts(administration: Administration) -> list[JsonObject]:
     shape = {"serviceAccounts": [{"id": int, "name": str}]}
     return _get(administration, "/serviceaccounts/search?perpage=1000", shape)["serviceAccounts"]
 
@@ -43,30 +43,32 @@ def _accounts(administration: Administration) -> list[JsonObject]:
 def settings(administration: Administration) -> Settings:
     """Return Grafana's settings. SSO logins create users, so only server administrators are included."""
     sections: JsonObject = _get(administration, "/admin/settings", {"security": dict})
-    found: dict[str, object] = {
-        f"Grafana setting {name}": each
-        for name, each in sections.items()
+    settings_by_object: dict[str, object] = {
+        f"Grafana setting {name}": section
+        for name, section in sections.items()
         if name.partition(".")[0] in _SECTIONS
     }
-    for each in _get(administration, "/datasources", [{"name": str}]):
-        found[f"Grafana source {each['name']}"] = {
-            key: each.get(key) for key in ("type", "url", "access", "isDefault")
+    for datasource in _get(administration, "/datasources", [{"name": str}]):
+        settings_by_object[f"Grafana source {datasource['name']}"] = {
+            key: datasource.get(key) for key in ("type", "url", "access", "isDefault")
         }
     users = _get(administration, "/users?perpage=1000", [{"login": str}])
-    found |= {f"Grafana user {each['login']}": {"isAdmin": True} for each in users if each.get("isAdmin")}
-    for account in _accounts(administration):
-        found[f"Grafana account {account['name']}"] = {
+    settings_by_object |= {
+        f"Grafana user {user['login']}": {"isAdmin": True} for user in users if user.get("isAdmin")
+    }
+    for account in _list_service_accounts(administration):
+        settings_by_object[f"Grafana account {account['name']}"] = {
             key: account.get(key) for key in ("role", "isDisabled", "tokens")
         }
-    return {name: flat(each) for name, each in found.items()}
+    return {name: flat(values) for name, values in settings_by_object.items()}
 
 
 def ends(administration: Administration) -> Iterator[Expiry]:
     """Yield the expiry dates of the tokens of enabled service accounts."""
-    for account in _accounts(administration):
-        for each in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN]):
-            if each.get("expiration") and not account.get("isDisabled"):
-                when = datetime.fromisoformat(each["expiration"])
+    for account in _list_service_accounts(administration):
+        for token in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN]):
+            if token.get("expiration") and not account.get("isDisabled"):
+                expires_at = datetime.fromisoformat(token["expiration"])
                 yield Expiry(
-                    Ref("Grafana", "", f"account {account['name']}"), f"its token {each['name']}", when
+                    Ref("Grafana", "", f"account {account['name']}"), f"its token {token['name']}", expires_at
                 )

@@ -24,7 +24,7 @@ from clusterspec.probes.browser.site import (
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
-_COMPLAINTS = "[data-testid='data-testid Alert error'], [role=alert]"
+_ERROR_SELECTOR = "[data-testid='data-testid Alert error'], [role=alert]"
 _ADMINISTRATOR, _VIEWER = "Admin", "Viewer"
 
 
@@ -45,23 +45,25 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login after the identity provider has redirected back to Grafana."""
     if not site.shows(page):
         return Stuck(place(page.url), page.title(), "Grafana was not reached")
-    status, me = ask(page, "/api/user")
-    if status == OK and isinstance(me, dict):
-        return Greeted(str(me.get("login", "")), str(me.get("email", "")))
-    said = " ".join(" ".join(page.locator(_COMPLAINTS).all_inner_texts()).split())
+    status, user = ask(page, "/api/user")
+    if status == OK and isinstance(user, dict):
+        return Greeted(str(user.get("login", "")), str(user.get("email", "")))
+    message = " ".join(" ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).split())
     stuck = Stuck(place(page.url), page.title(), f"Grafana has no session for the user (HTTP {status})")
-    return Refused("Grafana", said) if said else stuck
+    return Refused("Grafana", message) if message else stuck
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user has the Admin role in an organization. All other users must be Viewers."""
     del site
     status, organizations = ask(page, "/api/user/orgs")
-    listed = organizations if status == OK and isinstance(organizations, list) else []
-    roles = {str(one.get("role")) for one in listed}
+    memberships = organizations if status == OK and isinstance(organizations, list) else []
+    roles = {str(membership.get("role")) for membership in memberships}
     if roles and roles <= {_ADMINISTRATOR, _VIEWER}:
         return _ADMINISTRATOR in roles
-    return halted(page, f"the user's organizations: HTTP {status}, roles {', '.join(sorted(roles)) or 'none'}")
+    return halted(
+        page, f"the user's organizations: HTTP {status}, roles {', '.join(sorted(roles)) or 'none'}"
+    )
 
 
 def sign_out(page: Page, site: Site) -> None:

@@ -46,16 +46,16 @@ def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
     """Complete the login at the callback URL."""
-    answer = walker.get(url)
-    if isinstance(answer, NetworkFailure):
-        return answer
+    response = walker.get(url)
+    if isinstance(response, NetworkFailure):
+        return response
     user = session(walker, host_of(url))
     if isinstance(user, NetworkFailure):
         return user
-    if answer.location and user:
+    if response.location and user:
         return SignedIn(user)
-    said = errors(answer.json)
-    return Refusal(answer.status, said, user, reason(said, ERRORS))
+    message = errors(response.json)
+    return Refusal(response.status, message, user, reason(message, ERRORS))
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
@@ -63,7 +63,7 @@ def session(walker: Walker, host: str) -> str | NetworkFailure:
     return known(walker.get(f"https://{host}{_API}/users/current"), "username", walker.vantage)
 
 
-def _named(username: str) -> str:
+def _build_user_query(username: str) -> str:
     """Return the path for an exact username query. The search endpoint would return ten substring matches."""
     return f"{_API}/users?{urlencode({'q': f'username={username}'})}"
 
@@ -72,17 +72,17 @@ def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
     """Return an account, or None. The record omits permissions granted through an identity provider group."""
-    what = f"the account {username} of Harbor"
+    subject = f"the account {username} of Harbor"
     if access is None:
-        raise unseen(what, vantage, "only an administrator may read it")
-    page = Walker(vantage, roots).get(f"https://{host}{_named(username)}", basic(access))
-    for each in objects_of(page, what, vantage):
-        if each.get("username") == username:
+        raise unseen(subject, vantage, "only an administrator may read it")
+    page = Walker(vantage, roots).get(f"https://{host}{_build_user_query(username)}", basic(access))
+    for user in objects_of(page, subject, vantage):
+        if user.get("username") == username:
             return Account(
-                str(each["username"]),
-                str(each.get("email", "")),
-                bool(each.get("sysadmin_flag")),
-                str(each.get("comment") or ""),
+                str(user["username"]),
+                str(user.get("email", "")),
+                bool(user.get("sysadmin_flag")),
+                str(user.get("comment") or ""),
             )
     return None
 
@@ -91,7 +91,7 @@ def remove(administration: Administration, username: str) -> None:
     """Remove an account if it exists."""
     headers = basic(administration.access)
     shape = [{"username": str, "user_id": int}]
-    _, found = administration.call("GET", _named(username), headers=headers, shape=shape)
-    for each in found:
-        if each["username"] == username:
-            administration.call("DELETE", f"{_API}/users/{each['user_id']}", headers=headers)
+    _, users = administration.call("GET", _build_user_query(username), headers=headers, shape=shape)
+    for user in users:
+        if user["username"] == username:
+            administration.call("DELETE", f"{_API}/users/{user['user_id']}", headers=headers)

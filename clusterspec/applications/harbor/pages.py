@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 _BUTTON = "#log_oidc"
 _API = "/api/v2.0"
-_ME = f"{_API}/users/current"
+_CURRENT_USER = f"{_API}/users/current"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
@@ -47,9 +47,9 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login. Harbor responds to a rejected callback with JSON."""
     if not site.shows(page):
         return Stuck(place(page.url), page.title(), "Harbor was not reached")
-    status, me = ask(page, _ME)
-    if status == OK and isinstance(me, dict):
-        return Greeted(str(me.get("username", "")), str(me.get("email", "")))
+    status, user = ask(page, _CURRENT_USER)
+    if status == OK and isinstance(user, dict):
+        return Greeted(str(user.get("username", "")), str(user.get("email", "")))
     if "/c/oidc/callback" in page.url:
         return Refused("Harbor", page.locator("body").inner_text())
     return Stuck(place(page.url), page.title(), f"Harbor has no session for the user (HTTP {status})")
@@ -61,22 +61,26 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
     The result must agree with the session's admin flags. Harbor's user list does not show group permissions.
     """
     del site
-    status, me = ask(page, _ME)
-    flags = me if status == OK and isinstance(me, dict) else {}
-    called = bool(flags.get("sysadmin_flag") or flags.get("admin_role_in_auth"))
-    may = allowed(page, "the system's configuration", ask(page, f"{_API}/configurations")[0], FORBIDDEN)
-    if isinstance(may, Stuck) or may == called:
-        return may
-    if may:
-        return halted(page, "the user can read the system configuration, but is not flagged as an administrator")
+    status, user = ask(page, _CURRENT_USER)
+    flags = user if status == OK and isinstance(user, dict) else {}
+    has_admin_flag = bool(flags.get("sysadmin_flag") or flags.get("admin_role_in_auth"))
+    is_allowed = allowed(
+        page, "the system's configuration", ask(page, f"{_API}/configurations")[0], FORBIDDEN
+    )
+    if isinstance(is_allowed, Stuck) or is_allowed == has_admin_flag:
+        return is_allowed
+    if is_allowed:
+        return halted(
+            page, "the user can read the system configuration, but is not flagged as an administrator"
+        )
     return halted(page, "the user is flagged as an administrator, but cannot read the system configuration")
 
 
 def sign_out(page: Page, site: Site) -> None:
     """End the session. Since Harbor 2.13, an OIDC user gets a 403 response that contains a second logout URL."""
-    answer = page.goto(f"{site.url}/c/log_out", wait_until="domcontentloaded")
-    if answer and answer.status == FORBIDDEN:
-        page.goto(urljoin(page.url, answer.json()["redirect_location"]), wait_until="domcontentloaded")
+    response = page.goto(f"{site.url}/c/log_out", wait_until="domcontentloaded")
+    if response and response.status == FORBIDDEN:
+        page.goto(urljoin(page.url, response.json()["redirect_location"]), wait_until="domcontentloaded")
 
 
 def held(page: Page, site: Site) -> Held:
@@ -88,7 +92,7 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
     """Return whether the browser has a valid session."""
     # Open a page that never redirects, so that the API request is sent from Harbor's origin.
     page.goto(f"{site.url}{_API}/systeminfo", wait_until="domcontentloaded")
-    return allowed(page, "Harbor's current user", ask(page, _ME)[0], UNAUTHORIZED)
+    return allowed(page, "Harbor's current user", ask(page, _CURRENT_USER)[0], UNAUTHORIZED)
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 _CLIENT = "/_matrix/client/v3"
-_NOBODY = frozenset({"M_NOT_FOUND", "M_UNKNOWN"})
+_UNKNOWN_USER_ERRORS = frozenset({"M_NOT_FOUND", "M_UNKNOWN"})
 """Synapse's errors for an unknown user; for an unknown path it is M_UNRECOGNIZED."""
 ERRORS: Mapping[str, str] = {
     "mismatching_session": STATE,
@@ -48,7 +48,7 @@ ERRORS: Mapping[str, str] = {
     "claim: 'azp'": AUDIENCE,
 }
 """Synapse checks the audience by the claim azp (OpenID Connect Core 3.1.3.7, 4 and 5)."""
-_INVALID: Mapping[str, str] = {"m_forbidden": CODE}
+_TOKEN_ERRORS: Mapping[str, str] = {"m_forbidden": CODE}
 """Synapse's error for a used or expired login token. Rate limiting returns a different error."""
 CLIENT_PAGE = "/clusterspec-client"
 """The redirect URL of our client, on the homeserver's host; the page need not exist."""
@@ -56,8 +56,8 @@ CLIENT_PAGE = "/clusterspec-client"
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
     """Start an SSO login, passing the URL that will receive the login token."""
-    back = f"https://{host_of(party.login_start)}{CLIENT_PAGE}"
-    page = walker.get(f"{party.login_start}?{urlencode({'redirectUrl': back})}")
+    redirect_url = f"https://{host_of(party.login_start)}{CLIENT_PAGE}"
+    page = walker.get(f"{party.login_start}?{urlencode({'redirectUrl': redirect_url})}")
     # If reached under a different hostname, Synapse first redirects to its own so that it can set cookies.
     return started(walker.follow(page, lambda location: "client_id" in parse_qs(urlsplit(location).query)))
 
@@ -72,8 +72,8 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 def exchange(walker: Walker, host: str, token: str) -> SignedIn | Refusal | NetworkFailure:
     """Exchange a short-lived, single-use login token for a session, and return the signed-in user."""
-    opened = login(walker, host, token)
-    return SignedIn(opened.user) if isinstance(opened, Login) else opened
+    outcome = login(walker, host, token)
+    return SignedIn(outcome.user) if isinstance(outcome, Login) else outcome
 
 
 def login(walker: Walker, host: str, token: str) -> Login | Refusal | NetworkFailure:
@@ -81,12 +81,14 @@ def login(walker: Walker, host: str, token: str) -> Login | Refusal | NetworkFai
     page = walker.post_json(f"https://{host}{_CLIENT}/login", {"type": "m.login.token", "token": token})
     if isinstance(page, NetworkFailure):
         return page
-    opened = (page.json or {}).get("access_token")
-    if not opened:
-        said = errors(page.json)
-        return Refusal(page.status, said, why=reason(said, _INVALID), retry_after=retry_after(page.json))
-    headers = {"Authorization": f"Bearer {opened}"}
-    user = _user_of(walker, host, headers)
+    access_token = (page.json or {}).get("access_token")
+    if not access_token:
+        message = errors(page.json)
+        return Refusal(
+            page.status, message, why=reason(message, _TOKEN_ERRORS), retry_after=retry_after(page.json)
+        )
+    headers = {"Authorization": f"Bearer {access_token}"}
+    user = _get_current_user(walker, host, headers)
     return Login(user, headers) if isinstance(user, str) else user
 
 
@@ -95,11 +97,11 @@ def retry_after(error: object) -> float:
 
     By default, Synapse allows five logins per address, and then one every 333 s.
     """
-    found = cast("Mapping[str, object]", error if isinstance(error, dict) else {})
-    asked = found.get("retry_after_ms")
-    if found.get("errcode") != "M_LIMIT_EXCEEDED":
+    fields = cast("Mapping[str, object]", error if isinstance(error, dict) else {})
+    delay_ms = fields.get("retry_after_ms")
+    if fields.get("errcode") != "M_LIMIT_EXCEEDED":
         return 0.0
-    return max(asked / 1000, 1.0) if isinstance(asked, int | float) else 1.0
+    return max(delay_ms / 1000, 1.0) if isinstance(delay_ms, int | float) else 1.0
 
 
 def login_token(walker: Walker, url: str) -> str | Refusal | NetworkFailure:
@@ -107,23 +109,23 @@ def login_token(walker: Walker, url: str) -> str | Refusal | NetworkFailure:
     page = walker.get(url)
     if isinstance(page, NetworkFailure):
         return page
-    links = [page.location, *(each.attributes.get("href", "") for each in elements(page.text))]
+    links = [page.location, *(element.attributes.get("href", "") for element in elements(page.text))]
     for link in links:
-        found = parse_qs(urlsplit(link).query).get("loginToken")
-        if found:
-            return found[0]
-    said = written(page.text, "errormsg", "header", "h1", "title")
+        tokens = parse_qs(urlsplit(link).query).get("loginToken")
+        if tokens:
+            return tokens[0]
+    description = written(page.text, "errormsg", "header", "h1", "title")
     code = written(page.text, "error_code").removeprefix("Error code").strip()
-    message = f"{code}: {said}" if code else said
+    message = f"{code}: {description}" if code else description
     return Refusal(page.status, message, why=reason(message, ERRORS))
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
     """Return the signed-in user, or "". A Matrix session is an access token, not a cookie."""
-    return _user_of(walker, host, {})
+    return _get_current_user(walker, host, {})
 
 
-def _user_of(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
+def _get_current_user(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
     return known(walker.get(f"https://{host}{_CLIENT}/account/whoami", headers), "user_id", walker.vantage)
 
 
@@ -132,8 +134,8 @@ def offers(walker: Walker, host: str) -> tuple[str, ...] | Page | NetworkFailure
     page = walker.get(f"https://{host}{_CLIENT}/login")
     if isinstance(page, NetworkFailure) or page.status != OK or "flows" not in (page.json or {}):
         return page
-    flows = [each for each in parts(page.json or {}, "flows") if each.get("type") == "m.login.sso"]
-    return tuple(str(each["id"]) for flow in flows for each in parts(flow, "identity_providers"))
+    flows = [flow for flow in parts(page.json or {}, "flows") if flow.get("type") == "m.login.sso"]
+    return tuple(str(provider["id"]) for flow in flows for provider in parts(flow, "identity_providers"))
 
 
 def account(
@@ -144,27 +146,31 @@ def account(
     `username` is a full Matrix ID or a localpart such as "anna", whose server name is `host` without its first label.
     With an administrator's token the whole account is read; otherwise only the public profile.
     """
-    what = f"the account {username} of Matrix"
-    whole = username if username.startswith("@") else f"@{username}:{host.partition('.')[2]}"
+    subject = f"the account {username} of Matrix"
+    user_id = username if username.startswith("@") else f"@{username}:{host.partition('.')[2]}"
     walker = Walker(vantage, roots)
     if access is None:
-        page = walker.get(f"https://{host}{_CLIENT}/profile/{quote(whole, safe='')}")
+        page = walker.get(f"https://{host}{_CLIENT}/profile/{quote(user_id, safe='')}")
     else:
         page = walker.get(
-            f"https://{host}/_synapse/admin/v2/users/{quote(whole, safe='')}",
+            f"https://{host}/_synapse/admin/v2/users/{quote(user_id, safe='')}",
             {"Authorization": f"Bearer {access.secret.reveal()}"},
         )
-    found = page.json if isinstance(page, Page) else None
-    if isinstance(page, Page) and found is not None and page.status == NOT_FOUND:
-        if found.get("errcode") in _NOBODY:
+    record = page.json if isinstance(page, Page) else None
+    if isinstance(page, Page) and record is not None and page.status == NOT_FOUND:
+        if record.get("errcode") in _UNKNOWN_USER_ERRORS:
             return None
-        raise unseen(what, vantage, page)
+        raise unseen(subject, vantage, page)
     # The admin API always returns a name, but a public profile may be empty.
-    if not isinstance(page, Page) or page.status != OK or found is None or (access and "name" not in found):
-        raise unseen(what, vantage, page)
-    mail = [str(each["address"]) for each in parts(found, "threepids") if each.get("medium") == "email"]
-    sources = [str(each.get("auth_provider")) for each in parts(found, "external_ids")]
-    return Account(whole, "".join(mail[:1]), bool(found.get("admin")), ", ".join(sources))
+    if not isinstance(page, Page) or page.status != OK or record is None or (access and "name" not in record):
+        raise unseen(subject, vantage, page)
+    emails = [
+        str(threepid["address"])
+        for threepid in parts(record, "threepids")
+        if threepid.get("medium") == "email"
+    ]
+    sources = [str(external_id.get("auth_provider")) for external_id in parts(record, "external_ids")]
+    return Account(user_id, "".join(emails[:1]), bool(record.get("admin")), ", ".join(sources))
 
 
 def registration(secret: str, nonce: str, username: str, password: str) -> dict[str, object]:
@@ -184,10 +190,10 @@ def remove(administration: Administration, username: str) -> None:
     if administration.call("GET", profile, expected=range(1000))[0] == NOT_FOUND:
         return
     register = "/_synapse/admin/v1/register"
-    _, found = administration.call("GET", register)
+    _, challenge = administration.call("GET", register)
     helper = f"clusterspec-helper-{secrets.token_hex(4)}"
     password = administration.secret(f"the password of {helper}", secrets.token_urlsafe(24)).reveal()
-    body = registration(administration.access.secret.reveal(), found["nonce"], helper, password)
+    body = registration(administration.access.secret.reveal(), challenge["nonce"], helper, password)
     _, created = administration.call("POST", register, body)
     token = administration.secret(f"the token of {helper}", str(created["access_token"]))
     headers = {"Authorization": f"Bearer {token.reveal()}"}
@@ -203,9 +209,9 @@ def remove(administration: Administration, username: str) -> None:
 def _deactivate(administration: Administration, user: str, headers: Mapping[str, str]) -> None:
     """Deactivate a user, ignoring a missing one: the earlier profile lookup may have been denied or failed."""
     path = f"/_synapse/admin/v1/deactivate/{quote(user)}"
-    status, said = administration.call("POST", path, {"erase": True}, headers, expected=(OK, NOT_FOUND))
-    if status == NOT_FOUND and said.get("errcode") not in _NOBODY:
-        raise OSError(f"HTTP {status}: {json.dumps(said)}")
+    status, body = administration.call("POST", path, {"erase": True}, headers, expected=(OK, NOT_FOUND))
+    if status == NOT_FOUND and body.get("errcode") not in _UNKNOWN_USER_ERRORS:
+        raise OSError(f"HTTP {status}: {json.dumps(body)}")
 
 
 def _remove_room_and_files(administration: Administration, user: str, headers: Mapping[str, str]) -> None:

@@ -18,9 +18,9 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
 
     An empty registration request creates no user; the response lists the stages that a real one requires.
     """
-    said = parsed(visitor.ask(f"{_CLIENT}/register", {}).body) or {}
-    flows = visitor.checked(f"{_CLIENT}/register", said.get("flows", []), [{"stages": [str]}])
-    if any("m.login.registration_token" not in each["stages"] for each in flows):
+    response = parsed(visitor.ask(f"{_CLIENT}/register", {}).body) or {}
+    flows = visitor.checked(f"{_CLIENT}/register", response.get("flows", []), [{"stages": [str]}])
+    if any("m.login.registration_token" not in flow["stages"] for flow in flows):
         advice = "Set enable_registration to false, or enable registration_requires_token."
         yield visitor.may(SIGN_UP_OPEN, "sign up", f"{_CLIENT}/register", advice)
     if visitor.data(f"{_CLIENT}/publicRooms?limit=1", shape={"chunk": list}) is not None:
@@ -31,5 +31,5 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
 def settings(administration: Administration) -> Settings:
     """Return the login flows and identity providers that Synapse offers."""
     flows = administration.call("GET", f"{_CLIENT}/login", shape={"flows": [{"type": str}]})[1]["flows"]
-    providers = [one["id"] for each in flows for one in parts(each, "identity_providers")]
-    return {"Matrix setting login": flat({"flows": [each["type"] for each in flows], "providers": providers})}
+    providers = [provider["id"] for flow in flows for provider in parts(flow, "identity_providers")]
+    return {"Matrix setting login": flat({"flows": [flow["type"] for flow in flows], "providers": providers})}

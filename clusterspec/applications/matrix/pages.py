@@ -22,57 +22,61 @@ if TYPE_CHECKING:
 
 _CLIENT = "/_matrix/client/versions"
 _API = "/_matrix/client/v3"
-_GO_ON = "a[href*='loginToken=']"
-_COMPLAINTS = "#errormsg, .error_page header"
+_CONTINUE_LINK = "a[href*='loginToken=']"
+_ERROR_SELECTOR = "#errormsg, .error_page header"
 _REFUSED = "M_FORBIDDEN"
-_KEPT = "clusterspec"
-_KEEP = f"token => localStorage.setItem('{_KEPT}', token)"
-_TOKEN = f"() => localStorage.getItem('{_KEPT}') ?? ''"
+_STORAGE_KEY = "clusterspec"
+_STORE_TOKEN = f"token => localStorage.setItem('{_STORAGE_KEY}', token)"
+_READ_TOKEN = f"() => localStorage.getItem('{_STORAGE_KEY}') ?? ''"
 
 
 def begin(page: Page, site: Site) -> Page:
     """Start a login by opening the SSO redirect URL, as a Matrix client does."""
-    back = urlencode({"redirectUrl": site.url + _CLIENT})
-    page.goto(f"{site.login_start}?{back}", wait_until="domcontentloaded")
+    query = urlencode({"redirectUrl": site.url + _CLIENT})
+    page.goto(f"{site.login_start}?{query}", wait_until="domcontentloaded")
     return page
 
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Confirm the client if Synapse prompts for it, exchange the login token, and return the outcome."""
-    if page.locator(_GO_ON).count():
+    if page.locator(_CONTINUE_LINK).count():
         with page.expect_navigation(wait_until="domcontentloaded"):
-            page.locator(_GO_ON).first.click(no_wait_after=True)
+            page.locator(_CONTINUE_LINK).first.click(no_wait_after=True)
     token = parse_qs(urlsplit(page.url).query).get("loginToken", [""])[0]
     if not token or not site.shows(page):
-        said = " ".join(" ".join(page.locator(_COMPLAINTS).all_inner_texts()).split())
+        message = " ".join(" ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).split())
         stuck = Stuck(place(page.url), page.title(), "Synapse sent no login token to the client")
-        return Refused("Synapse", said) if said else stuck
+        return Refused("Synapse", message) if message else stuck
     body = json.dumps({"type": "m.login.token", "token": token})
-    status, found = ask(page, f"{_API}/login", method="POST", body=body)
-    if status != OK or not isinstance(found, dict):
-        return Refused("Synapse", f"HTTP {status}: {json.dumps(found) if found is not None else 'no JSON body'}", retry_after(found))
-    page.evaluate(_KEEP, found["access_token"])
-    return Greeted(str(found["user_id"]).removeprefix("@").partition(":")[0])
+    status, response = ask(page, f"{_API}/login", method="POST", body=body)
+    if status != OK or not isinstance(response, dict):
+        return Refused(
+            "Synapse",
+            f"HTTP {status}: {json.dumps(response) if response is not None else 'no JSON body'}",
+            retry_after(response),
+        )
+    page.evaluate(_STORE_TOKEN, response["access_token"])
+    return Greeted(str(response["user_id"]).removeprefix("@").partition(":")[0])
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user can list registration tokens. A 403 counts only if it comes from Synapse itself."""
-    status, said = _present(page, held(page, site), "/_synapse/admin/v1/registration_tokens")
-    if status == FORBIDDEN and _REFUSED not in str(said):
+    status, body = _request_with_token(page, held(page, site), "/_synapse/admin/v1/registration_tokens")
+    if status == FORBIDDEN and _REFUSED not in str(body):
         return halted(page, "a proxy in front of Synapse refuses the list of registration tokens")
     return allowed(page, "the list of registration tokens", status, FORBIDDEN)
 
 
 def sign_out(page: Page, site: Site) -> None:
     """Log out, which invalidates the access token."""
-    _present(page, held(page, site), f"{_API}/logout", method="POST")
+    _request_with_token(page, held(page, site), f"{_API}/logout", method="POST")
 
 
 def held(page: Page, site: Site) -> Held:
     """Return the access token stored in the browser."""
     if not site.shows(page):
         page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
-    return Held(token=str(page.evaluate(_TOKEN)))
+    return Held(token=str(page.evaluate(_READ_TOKEN)))
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
@@ -84,9 +88,9 @@ def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
     """Return whether Synapse accepts this saved access token."""
     if not site.shows(page):
         page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
-    status, _ = _present(page, held, f"{_API}/account/whoami")
+    status, _ = _request_with_token(page, held, f"{_API}/account/whoami")
     return allowed(page, "Synapse's current user", status, UNAUTHORIZED)
 
 
-def _present(page: Page, held: Held, path: str, *, method: str = "GET") -> tuple[int, object]:
+def _request_with_token(page: Page, held: Held, path: str, *, method: str = "GET") -> tuple[int, object]:
     return ask(page, path, method=method, headers={"Authorization": f"Bearer {held.token}"})

@@ -12,7 +12,7 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 
 _CLIENT = "/_matrix/client/v3"
 _LONG_POLL_MILLISECONDS = 5000
-_PRIVATE = "Check the default join rule and history visibility of new private rooms."
+_PRIVACY_ADVICE = "Check the default join rule and history visibility of new private rooms."
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,9 +38,10 @@ class Client:
     def create_room(self) -> Room:
         """Create a private room. Its alias is the user's name, so that `api.remove` can find it."""
         name = self.user.removeprefix("@")
-        asked = {"preset": "private_chat", "room_alias_name": name.partition(":")[0]}
+        payload = {"preset": "private_chat", "room_alias_name": name.partition(":")[0]}
         return Room(
-            self.session.reads("create a room", "POST", f"{_CLIENT}/createRoom", asked)["room_id"], f"#{name}"
+            self.session.reads("create a room", "POST", f"{_CLIENT}/createRoom", payload)["room_id"],
+            f"#{name}",
         )
 
     def resolve(self, alias: str) -> str:
@@ -50,11 +51,13 @@ class Client:
 
     def openings(self, room: Room) -> Iterator[Finding]:
         """Yield a finding if the user can read or join the room without an invitation."""
-        who = "a user without an invitation"
+        actor = "a user without an invitation"
         yield from self.session.unrefused(
-            who, "read a private room", "GET", f"{room.path}/messages?dir=b", _PRIVATE
+            actor, "read a private room", "GET", f"{room.path}/messages?dir=b", _PRIVACY_ADVICE
         )
-        yield from self.session.unrefused(who, "join a private room", "POST", f"{room.path}/join", _PRIVATE)
+        yield from self.session.unrefused(
+            actor, "join a private room", "POST", f"{room.path}/join", _PRIVACY_ADVICE
+        )
 
     def invite(self, room: Room, user: str) -> None:
         """Invite a user."""
@@ -81,7 +84,7 @@ class Client:
 
     def download(self, url: str) -> bytes:
         """Download the file at "mxc://SERVER/ID", using the legacy media path for servers before Matrix 1.11."""
-        act, media = "download a file", url.removeprefix("mxc://")
-        versions = self.session.reads(act, "GET", "/_matrix/client/versions").get("versions", ())
+        action, media = "download a file", url.removeprefix("mxc://")
+        versions = self.session.reads(action, "GET", "/_matrix/client/versions").get("versions", ())
         root = "/_matrix/client/v1/media" if "v1.11" in versions else "/_matrix/media/v3"
-        return self.session.does(act, "GET", f"{root}/download/{media}").body
+        return self.session.does(action, "GET", f"{root}/download/{media}").body

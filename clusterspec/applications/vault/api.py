@@ -62,8 +62,8 @@ def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
     """Complete the login at the callback URL."""
-    opened = login(walker, url)
-    return SignedIn(opened.user) if isinstance(opened, Login) else opened
+    outcome = login(walker, url)
+    return SignedIn(outcome.user) if isinstance(outcome, Login) else outcome
 
 
 def login(walker: Walker, url: str) -> Login | Refusal | NetworkFailure:
@@ -74,21 +74,21 @@ def login(walker: Walker, url: str) -> Login | Refusal | NetworkFailure:
     page = walker.get(f"https://{host_of(url)}/v1/auth/{MOUNT}oidc/callback?{urlsplit(url).query}")
     if isinstance(page, NetworkFailure):
         return page
-    issued = part(page.json or {}, "auth")
-    if not issued.get("client_token"):
-        said = errors(page.json)
-        return Refusal(page.status, said, why=reason(said, ERRORS))
-    headers = {"X-Vault-Token": str(issued["client_token"])}
-    user = _user_of(walker, host_of(url), headers)
+    auth = part(page.json or {}, "auth")
+    if not auth.get("client_token"):
+        message = errors(page.json)
+        return Refusal(page.status, message, why=reason(message, ERRORS))
+    headers = {"X-Vault-Token": str(auth["client_token"])}
+    user = _get_current_user(walker, host_of(url), headers)
     return Login(user, headers) if isinstance(user, str) else user
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
     """Return the signed-in user, or "". A Vault session is a token from the callback response, not a cookie."""
-    return _user_of(walker, host, {})
+    return _get_current_user(walker, host, {})
 
 
-def _user_of(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
+def _get_current_user(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
     page = walker.get(f"https://{host}/v1/auth/token/lookup-self", headers)
     user = known(page, "display_name", walker.vantage, "data")
     return user.removeprefix(f"{MOUNT[:-1]}-") if isinstance(user, str) else user
@@ -101,30 +101,30 @@ def account(
 
     A user is an administrator if the entity or one of its groups had the `admin` policy at the last login.
     """
-    what = f"the entity {username} of Vault"
+    subject = f"the entity {username} of Vault"
     if access is None:
-        raise unseen(what, vantage, "only an administrator may read it")
-    ask = _Asker(Walker(vantage, roots), host, access, what)
-    accessor = part(ask.get("sys/auth"), MOUNT).get("accessor")
+        raise unseen(subject, vantage, "only an administrator may read it")
+    client = _AdminClient(Walker(vantage, roots), host, access, subject)
+    accessor = part(client.get("sys/auth"), MOUNT).get("accessor")
     if not accessor:
-        raise unseen(what, vantage, f"there is no auth mount {MOUNT}")
-    entity = ask.post("identity/lookup/entity", {"alias_name": username, "alias_mount_accessor": accessor})
+        raise unseen(subject, vantage, f"there is no auth mount {MOUNT}")
+    entity = client.post("identity/lookup/entity", {"alias_name": username, "alias_mount_accessor": accessor})
     if entity is None:
         return None
     groups = {*texts(entity, "group_ids"), *texts(entity, "inherited_group_ids")}
     policies = set(texts(entity, "policies"))
     for group in sorted(groups):
-        policies |= set(texts(ask.get(f"identity/group/id/{group}"), "policies"))
-    alias = _alias(entity, str(accessor))
+        policies |= set(texts(client.get(f"identity/group/id/{group}"), "policies"))
+    alias = _find_alias(entity, str(accessor))
     email = str(part(alias, "metadata").get("email") or "")
     source = str(alias.get("mount_path", "")).removeprefix("auth/")
     return Account(str(alias.get("name", "")), email, ADMINISTRATORS in policies, source)
 
 
-def _alias(entity: JsonObject, accessor: str) -> JsonObject:
+def _find_alias(entity: JsonObject, accessor: str) -> JsonObject:
     """Return the entity's alias at the mount, with the claims that the role stores there."""
-    here = [each for each in parts(entity, "aliases") if each.get("mount_accessor") == accessor]
-    return here[0] if here else {}
+    aliases = [alias for alias in parts(entity, "aliases") if alias.get("mount_accessor") == accessor]
+    return aliases[0] if aliases else {}
 
 
 def remove(administration: Administration, username: str) -> None:
@@ -133,30 +133,30 @@ def remove(administration: Administration, username: str) -> None:
     _, mounts = administration.call("GET", "/v1/sys/auth", headers=headers)
     alias = {"alias_name": username, "alias_mount_accessor": mounts["data"][MOUNT]["accessor"]}
     lookup = "/v1/identity/lookup/entity"
-    status, found = administration.call("POST", lookup, alias, headers, expected=(OK, _NO_CONTENT))
+    status, entity = administration.call("POST", lookup, alias, headers, expected=(OK, _NO_CONTENT))
     if status == OK:
-        path = f"/v1/identity/entity/id/{found['data']['id']}"
+        path = f"/v1/identity/entity/id/{entity['data']['id']}"
         administration.call("DELETE", path, headers=headers, expected=(_NO_CONTENT, NOT_FOUND))
 
 
-class _Asker:
-    def __init__(self, walker: Walker, host: str, access: Access, what: str) -> None:
-        self._walker, self._subject = walker, what
+class _AdminClient:
+    def __init__(self, walker: Walker, host: str, access: Access, subject: str) -> None:
+        self._walker, self._subject = walker, subject
         self._base = f"https://{host}/v1"
         self._headers = {"X-Vault-Token": access.secret.reveal()}
 
     def get(self, path: str) -> JsonObject:
         page = self._walker.get(f"{self._base}/{path}", self._headers)
-        return self._data(page)
+        return self._extract_data(page)
 
     def post(self, path: str, document: dict[str, Any]) -> JsonObject | None:
         page = self._walker.post_json(f"{self._base}/{path}", document, self._headers)
         if isinstance(page, Page) and page.status == _NO_CONTENT:
             return None
-        return self._data(page)
+        return self._extract_data(page)
 
-    def _data(self, page: Page | NetworkFailure) -> JsonObject:
-        found = part(page.json or {}, "data") if isinstance(page, Page) and page.status == OK else {}
-        if not found:
+    def _extract_data(self, page: Page | NetworkFailure) -> JsonObject:
+        data = part(page.json or {}, "data") if isinstance(page, Page) and page.status == OK else {}
+        if not data:
             raise unseen(self._subject, self._walker.vantage, page)
-        return found
+        return data

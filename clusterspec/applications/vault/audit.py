@@ -13,7 +13,8 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     if visitor.data("/v1/sys/init") == {"initialized": False}:
         # A server that has lost its volume or has not joined the cluster also reports that it is uninitialized.
         advice = (
-            "Block the path at the Ingress. Initialize Vault only if it never had data; otherwise check its storage."
+            "Block the path at the Ingress. Initialize Vault only if it never had data; otherwise check "
+            "its storage."
         )
         yield visitor.may(SETUP_OPEN, "initialize Vault, and get its keys", "/v1/sys/init", advice)
     for path in ("/v1/sys/metrics", "/v1/sys/in-flight-req"):

@@ -24,17 +24,17 @@ _METHODS = "select[name=auth-method], select[name=selectedAuthMethod]"
 """Selectors for the auth method dropdown, up to Vault 1.19 and in later versions."""
 _METHOD = "oidc"
 _REVOKE = re.compile(r"^(revoke|confirm)$", re.IGNORECASE)
-_COMPLAINTS = ".message-inline.is-danger, .message.is-danger, .hds-alert--color-critical"
-_FINAL = "login failed"
+_ERROR_SELECTOR = ".message-inline.is-danger, .message.is-danger, .hds-alert--color-critical"
+_LOGIN_FAILED = "login failed"
 """The error text for a rejected authorization code. Other errors may be left over from an earlier click."""
-_STORED = """() => Object.keys(localStorage).filter(key => key.startsWith("vault-")).map(key => {
+_READ_TOKEN = """() => Object.keys(localStorage).filter(key => key.startsWith("vault-")).map(key => {
     try { return JSON.parse(localStorage.getItem(key)).token; } catch { return null; }
 }).find(Boolean) ?? "" """
 _AGAIN = 10_000.0
 """Milliseconds until a click that opened no window is repeated once."""
-_INSIDE = re.compile(r"/ui/vault/(?!auth|logout)")
-_OUTSIDE = re.compile(r"/ui/vault/auth\b")
-_SELF = "/v1/auth/token/lookup-self"
+_SIGNED_IN_URL = re.compile(r"/ui/vault/(?!auth|logout)")
+_LOGIN_URL = re.compile(r"/ui/vault/auth\b")
+_LOOKUP_SELF = "/v1/auth/token/lookup-self"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
@@ -48,8 +48,8 @@ def begin(page: Page, site: Site) -> Page | Stuck:
     stuck = site.front(page)
     if stuck:
         return stuck
-    page.wait_for_url(_OUTSIDE, wait_until="commit")
-    with page.expect_response(lambda reply: _is_start(reply, site)):
+    page.wait_for_url(_LOGIN_URL, wait_until="commit")
+    with page.expect_response(lambda reply: _is_auth_url_response(reply, site)):
         _choose(page, site)
         if site.role:
             page.locator("input[name=role]").fill(site.role)
@@ -61,16 +61,16 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 def _opened(page: Page) -> Page:
     """Click the sign-in button, retrying once, and return the popup window."""
     button = page.get_by_role("button", name=_BUTTON)
-    with page.expect_popup() as opened:
+    with page.expect_popup() as popup:
         button.click()
         with suppress(BrowserTimedOut):
-            if not opened.is_done():
+            if not popup.is_done():
                 page.wait_for_event("popup", timeout=_AGAIN)
         # If the popup is merely slow, the button is disabled and the second click times out.
         with suppress(BrowserTimedOut):
-            if not opened.is_done():
+            if not popup.is_done():
                 button.click(timeout=_AGAIN)
-    return opened.value
+    return popup.value
 
 
 def _choose(page: Page, site: Site) -> None:
@@ -84,30 +84,30 @@ def _choose(page: Page, site: Site) -> None:
         page.goto(f"{site.url}/ui/vault/auth?with={_METHOD}", wait_until="domcontentloaded")
 
 
-def _is_start(reply: Response, site: Site) -> bool:
+def _is_auth_url_response(reply: Response, site: Site) -> bool:
     role = f'"{site.role}"' if site.role else ""
     return site.login_path in reply.url and role in (reply.request.post_data or "")
 
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Wait for the Vault UI to open or reject the login, and return the outcome."""
-    refusals = page.locator(_COMPLAINTS).filter(has_text=_FINAL)
+    refusals = page.locator(_ERROR_SELECTOR).filter(has_text=_LOGIN_FAILED)
     with suppress(NeverHappened):
         eventually(
-            lambda: bool(refusals.count() or _INSIDE.search(page.url)),
+            lambda: bool(refusals.count() or _SIGNED_IN_URL.search(page.url)),
             bool,
             expected="Vault opens its pages or refuses the login",
             timeouts=Timeouts(SECONDS),
         )
-    if not _INSIDE.search(page.url):
-        said = " ".join(page.locator(_COMPLAINTS).all_inner_texts()).strip()
-        if said:
-            return Refused("Vault", said)
+    if not _SIGNED_IN_URL.search(page.url):
+        message = " ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).strip()
+        if message:
+            return Refused("Vault", message)
         return Stuck(place(page.url), page.title(), "Vault does not open its pages")
-    status, found = _present(page, held(page, site), _SELF)
+    status, token_info = _request_with_token(page, held(page, site), _LOOKUP_SELF)
     name = (
-        str(part(cast("JsonObject", found), "data").get("display_name", ""))
-        if isinstance(found, dict)
+        str(part(cast("JsonObject", token_info), "data").get("display_name", ""))
+        if isinstance(token_info, dict)
         else ""
     )
     if status != OK or not name:
@@ -117,14 +117,17 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user can list all policies. An invalid token is also denied, so the token is checked too."""
-    mine = held(page, site)
-    may = allowed(
-        page, "the list of policies", _present(page, mine, "/v1/sys/policies/acl?list=true")[0], FORBIDDEN
+    credentials = held(page, site)
+    is_allowed = allowed(
+        page,
+        "the list of policies",
+        _request_with_token(page, credentials, "/v1/sys/policies/acl?list=true")[0],
+        FORBIDDEN,
     )
-    good = accepts(page, site, mine)
-    if may is False and good is not True:
-        return good or halted(page, "the token used to list the policies is not valid")
-    return may
+    is_valid = accepts(page, site, credentials)
+    if is_allowed is False and is_valid is not True:
+        return is_valid or halted(page, "the token used to list the policies is not valid")
+    return is_allowed
 
 
 def sign_out(page: Page, site: Site) -> None:
@@ -133,7 +136,7 @@ def sign_out(page: Page, site: Site) -> None:
     page.get_by_role("button", name="User menu").first.click()
     page.get_by_role("button", name="Revoke token").click()
     page.get_by_role("button", name=_REVOKE).click()
-    page.wait_for_url(_OUTSIDE, wait_until="commit")
+    page.wait_for_url(_LOGIN_URL, wait_until="commit")
     page.locator(_METHODS).or_(page.get_by_role("button", name=_BUTTON)).first.wait_for()
 
 
@@ -141,20 +144,20 @@ def held(page: Page, site: Site) -> Held:
     """Return the token stored in the browser."""
     if not site.shows(page):
         page.goto(f"{site.url}/ui/", wait_until="domcontentloaded")
-    return Held(token=str(page.evaluate(_STORED)))
+    return Held(token=str(page.evaluate(_READ_TOKEN)))
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
     """Return whether the browser has a valid token."""
-    mine = held(page, site)
-    return accepts(page, site, mine) if mine else False
+    credentials = held(page, site)
+    return accepts(page, site, credentials) if credentials else False
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
     """Return whether Vault accepts this saved token."""
     del site
-    return allowed(page, "the token itself", _present(page, held, _SELF)[0], FORBIDDEN)
+    return allowed(page, "the token itself", _request_with_token(page, held, _LOOKUP_SELF)[0], FORBIDDEN)
 
 
-def _present(page: Page, held: Held, path: str) -> tuple[int, object]:
+def _request_with_token(page: Page, held: Held, path: str) -> tuple[int, object]:
     return ask(page, path, headers={"X-Vault-Token": held.token})
