@@ -1,4 +1,4 @@
-"""The encodings in which a text can be written, and how to decode them."""
+"""Generates and decodes the encodings in which a secret can appear in output."""
 
 from __future__ import annotations
 
@@ -13,22 +13,22 @@ from urllib.parse import quote, quote_plus, unquote, unquote_to_bytes
 from clusterspec import text as words
 
 SHORTEST = 8
-"""A shorter piece of base64 is not specific enough."""
+"""Minimum length of a base64 fragment to search for. Shorter fragments would match by accident."""
 _RUN = re.compile(rb"[A-Za-z0-9+/_-]{12,}")
 _ESCAPED = re.compile(rb"\\u([0-9A-Fa-f]{4})|\\x([0-9A-Fa-f]{2})|\\([\"'\\/nrt])")
 _ENTITY = re.compile(rb"&(?:#\d{1,7}|#[xX][0-9A-Fa-f]{1,6}|[A-Za-z]{2,8});")
 _PLAIN = {b"n": b"\n", b"r": b"\r", b"t": b"\t"}
 _DEPTH = 3
 _RECORDS = range(512, 256 * 1024)
-"""The bytes of a scenario's record. Each new secret is searched in all of them, so they are decoded only once."""
+"""Size range of a scenario record in bytes. Records are rescanned for each new secret, so decoding is cached."""
 _SESSION_LENGTH = 16
 _SESSION = re.compile(r'"(?:jti|sid|session\w*|state_checker|\w*token)"\s*:\s*"([^"]{16,})"')
-"""The claims of a session's token by which the session is known."""
+"""Matches the token claims that identify a session."""
 _TO_STANDARD = bytes.maketrans(b"-_", b"+/")
 
 
 def forms(value: str) -> Iterator[str]:
-    """The value raw, cleaned, and in JSON, a Python literal, HTML, XML and a URL."""
+    """Yield the value, raw and cleaned, as it appears in JSON, Python literals, HTML, XML and URLs."""
     for plain in {value, words.clean(value)}:
         yield plain
         yield json.dumps(plain)[1:-1]
@@ -55,7 +55,7 @@ def forms(value: str) -> Iterator[str]:
 
 
 def base64_forms(raw: bytes) -> Iterator[str]:
-    """The value in base64, alone or inside a longer value (``user:password``), in both alphabets."""
+    """Yield the base64 forms of a value, alone or inside a longer one (``user:password``), in both alphabets."""
     for padding in range(3):
         encoded = base64.b64encode(b"\0" * padding + raw).decode("ascii").rstrip("=")
         # The characters at both ends also depend on the neighbours of the value.
@@ -68,7 +68,10 @@ def base64_forms(raw: bytes) -> Iterator[str]:
 
 
 def meanings(value: str) -> Iterator[str]:
-    """The texts that a cookie encodes: Keycloak's AUTH_SESSION_ID is base64 of "SESSION.SIGNATURE", then ".NODE"."""
+    """Yield the secrets encoded inside a cookie value.
+
+    For example, Keycloak's AUTH_SESSION_ID is "SESSION.SIGNATURE" in base64, followed by ".NODE".
+    """
     plain = unquote(value).strip('"')
     if plain != value:
         yield plain
@@ -87,7 +90,7 @@ def meanings(value: str) -> Iterator[str]:
 
 
 def decoded(content: bytes, *, recurs: bool = True) -> bytes:
-    """These bytes and everything that they contain in nested URL, HTML, JSON and base64 encodings."""
+    """Return the content together with everything decoded from its nested URL, HTML, JSON and base64 encodings."""
     return (_remembered if recurs and len(content) in _RECORDS else _joined)(content)
 
 
@@ -138,7 +141,7 @@ def _character(found: re.Match[bytes]) -> bytes:
 
 
 def _of_base64(runs: set[bytes]) -> Iterator[bytes]:
-    """Each run of base64 characters, decoded from each possible start of a group of four."""
+    """Decode each run of base64 characters at all four possible alignments."""
     for run in sorted(runs):
         letters = run.translate(_TO_STANDARD)
         for begin in range(4):

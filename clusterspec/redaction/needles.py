@@ -1,16 +1,16 @@
-"""Finds thousands of byte strings in one pass. Unlike an Aho-Corasick automaton, it accepts more without a rebuild."""
+"""Searches for thousands of byte strings in one pass. Unlike Aho-Corasick, adding a string needs no rebuild."""
 
 from __future__ import annotations
 
 _WORD = 8
 _WINDOW = 2 * _WORD - 1
-"""Wherever so many bytes lie in a text, they contain one whole word that begins at a multiple of ``_WORD``."""
+"""Any span of this many bytes contains a complete word that is aligned to a multiple of ``_WORD``."""
 _FEW = 8
-"""So many needles are found faster one by one."""
+"""Up to this many needles, searching for each one directly is faster than using the index."""
 
 
 class Needles:
-    """Named byte strings, in the order of their addition. Threads may search while one adds."""
+    """Named byte strings to search for, in insertion order. Searching is safe while one thread adds strings."""
 
     def __init__(self) -> None:
         self._names: dict[bytes, str] = {}
@@ -22,7 +22,7 @@ class Needles:
         return len(self._all)
 
     def add(self, needle: bytes, name: str) -> None:
-        """Add one; a known one keeps its first name."""
+        """Add a byte string. A duplicate keeps its original name."""
         if needle in self._names:
             return
         number = len(self._all)
@@ -31,13 +31,13 @@ class Needles:
         if len(needle) < _WINDOW:
             self._short.append(number)
             return
-        # From the middle, since many tokens begin alike.
+        # Index the middle of the needle, because many tokens share a prefix.
         middle = (len(needle) - _WINDOW) // 2
         for at in range(middle, middle + _WORD):
             self._by_word.setdefault(_words(needle[at : at + _WORD])[0], []).append(number)
 
     def within(self, content: bytes, first: int = 0) -> dict[bytes, str]:
-        """Return those that occur in these bytes, with their names. first: so many of the oldest are left out."""
+        """Return the needles that occur in the content, with their names, skipping the `first` oldest needles."""
         if len(self._all) - first <= _FEW:
             possible = self._all[first:]
         else:

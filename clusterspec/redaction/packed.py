@@ -1,4 +1,4 @@
-"""Archives and pictures: their contents, and how to rewrite them without secrets."""
+"""Unpacks archives and images, and rewrites them without secrets."""
 
 from __future__ import annotations
 
@@ -16,33 +16,33 @@ _ZIP = b"PK\x03\x04"
 _GZIP = b"\x1f\x8b"
 _PNG = b"\x89PNG\r\n\x1a\n"
 _DRAWN = frozenset({b"IHDR", b"PLTE", b"IDAT", b"IEND", b"tRNS", b"gAMA", b"sRGB", b"pHYs", b"cHRM"})
-"""PNG chunks of the picture itself; others hold metadata."""
+"""The PNG chunks that are needed to render the image. All other chunks hold metadata."""
 _COMPRESSED = frozenset({b"zTXt", b"iTXt", b"iCCP"})
 _PICTURES = (_PNG, b"\xff\xd8\xff", b"GIF8", b"RIFF", b"wOFF", b"wOF2", b"\x00\x01\x00\x00", b"OTTO")
-"""First bytes of pictures and fonts, which hold no secrets."""
+"""Magic bytes of image and font formats, which are not redacted."""
 _ENTRY = "[redacted: {}]"
 
 
 def unpacked(content: bytes, depth: int = 0) -> Iterator[bytes]:
-    """The contents of a zip or gzip, including nested archives, and the text chunks of a PNG.
+    """Yield the contents of a zip or gzip file, including nested archives, and the text chunks of a PNG.
 
-    Raises ValueError, or the exception of the format's reader, if they are too large or broken.
+    Raises ValueError, or the format reader's exception, if the file is too large or corrupt.
     """
     if depth > _DEEPEST:
-        raise ValueError("nested too deeply")
+        raise ValueError("the archive is nested too deeply")
     parts: Iterable[bytes] = ()
     if content.startswith(_ZIP):
         with zipfile.ZipFile(io.BytesIO(content)) as archive:
             members = archive.infolist()
             if sum(member.file_size for member in members) > _LIMIT:
-                raise ValueError("too big")
+                raise ValueError("the unpacked archive exceeds 64 MiB")
             parts = [archive.read(member) for member in members]
             parts += [f"{member.filename}\n".encode() + member.comment for member in members]
     elif content.startswith(_GZIP):
         machine = zlib.decompressobj(wbits=31)
         part = machine.decompress(content, _LIMIT)
         if machine.unconsumed_tail or not machine.eof or machine.unused_data:
-            raise ValueError("too big, cut short, or followed by something else")
+            raise ValueError("the gzip data exceeds 64 MiB, is truncated, or has trailing bytes")
         parts = [part]
     elif content.startswith(_PNG):
         parts = [_inflated(data) for kind, data in _chunks(content) if kind in _COMPRESSED]
@@ -52,10 +52,10 @@ def unpacked(content: bytes, depth: int = 0) -> Iterator[bytes]:
 
 
 def rewritten(content: bytes, text: Callable[[str], str], document: Callable[[str], str]) -> bytes | None:
-    """A zip with every member redacted, a PNG without text chunks; None for other formats.
+    """Return a zip with every member redacted, a PNG without text chunks, or None for other formats.
 
-    Members are JSON, lines of JSON, or text; pictures and fonts stay. Any other member is replaced by a sentence.
-    Raises as ``unpacked``.
+    JSON, JSON Lines and text members are redacted, and images and fonts are kept. Any other member is replaced with a
+    placeholder. Raises ValueError, or the format reader's exception, if the file is too large or corrupt.
     """
     if content.startswith(_PNG):
         return _picture(content)
@@ -67,7 +67,7 @@ def rewritten(content: bytes, text: Callable[[str], str], document: Callable[[st
         zipfile.ZipFile(made, "w", zipfile.ZIP_DEFLATED) as anew,
     ):
         if sum(member.file_size for member in archive.infolist()) > _LIMIT:
-            raise ValueError("too big")
+            raise ValueError("the unpacked archive exceeds 64 MiB")
         for member in archive.infolist():
             anew.writestr(text(member.filename), _member(archive.read(member), text, document))
     return made.getvalue()
@@ -106,19 +106,19 @@ def _picture(content: bytes) -> bytes:
 
 
 def _chunks(content: bytes) -> Iterator[tuple[bytes, bytes]]:
-    """Kind and data of each chunk. Raises ValueError if the file ends within one."""
+    """Yield the type and data of each PNG chunk. Raises ValueError if the file is truncated."""
     at, kind = len(_PNG), b""
     while kind != b"IEND":
         (length,) = struct.unpack(">I", content[at : at + 4].ljust(4, b"\xff"))
         kind, data = content[at + 4 : at + 8], content[at + 8 : at + 8 + length]
         if len(data) != length:
-            raise ValueError("cut short")
+            raise ValueError("the PNG file is truncated")
         yield kind, data
         at += length + 12
 
 
 def _inflated(data: bytes) -> bytes:
-    """A compressed chunk and its decompressed text, which starts somewhere after its keyword."""
+    """Return a compressed chunk followed by its decompressed text, which starts somewhere after the keyword."""
     found = [data]
     for begin in (match.start() for match in re.finditer(rb"\x78[\x01\x5e\x9c\xda]", data)):
         try:

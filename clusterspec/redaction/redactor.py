@@ -1,7 +1,7 @@
 """Removes secrets from everything that a run writes, in two stages.
 
 ``Redactor.text`` replaces known values and patterns of secrets (``redaction.shapes``) in each text as it is
-recorded, and ``Redactor.scrubbed`` in archives. ``Redactor.leaks`` searches each finished file for known values
+recorded, and archives are redacted too. ``Redactor.leaks`` searches each finished file for known values
 in any nesting of encodings (``redaction.encodings``), and ``reports.store`` refuses to write a file that holds one.
 
 Not found: a secret in the pixels of a screenshot, one that is split over several texts, hashed or encrypted, and
@@ -23,25 +23,25 @@ from clusterspec.redaction.needles import Needles
 
 WITHHELD = "[withheld: this text could not be checked for secrets]"
 STRONG = 8
-"""A known value of at least this many characters is not an ordinary word by accident."""
+"""Minimum length at which a known secret is unlikely to match an ordinary word by accident."""
 _LINE = 16
 """A line of a multi-line secret (a PEM key) is itself a secret if it has at least this length."""
 _CUT_FROM = 48
 _CUT = 24
 """The first and last characters of a long secret are secrets too, since tools truncate long values."""
 _PIECE = 12
-"""So many characters at the beginning or end of a long secret are recognised where a text was cut."""
+"""Minimum length of a secret's prefix or suffix that is recognized in truncated text."""
 _COMMON = re.compile(r"[\w+]+://|eyJ|[{\[-]|[\w.-]+:\s")
-"""Public texts begin like these secrets: a URL, a JWT, JSON, YAML."""
+"""Prefixes that secrets share with ordinary text: URLs, JWTs, JSON and YAML."""
 _CERTIFICATE = "-----BEGIN CERTIFICATE"
 _HOST_KEY = re.compile(r"(?:@[\w-]+\s+)?\S+\s+(?:sk-)?(?:ssh|ecdsa)-\S+\s+AAAA[A-Za-z0-9+/=]+(?:\s.*)?")
-"""A line of `known_hosts`. It begins with a server's name and address, which messages need."""
+"""Matches a `known_hosts` line. Its hostname and address must stay readable in messages."""
 _RUNS = re.compile(
     r"[A-Za-z0-9+/_-]{12,}={0,2}|[^\s\"'<>=#,;(){}\[\]]*%[0-9A-Fa-f]{2}[^\s\"'<>=#,;(){}\[\]]*"
 )
-"""Where a secret can occur in an encoding that ``encodings.forms`` lacks: base64 and URL escapes."""
+"""Matches base64 and URL-encoded spans, which may hide a secret in an encoding that was not precomputed."""
 _INSIDE = "\0"
-"""Stands for a short secret inside a name. A cleaned text has none of its own."""
+"""Placeholder for a short secret inside a name. Cleaned text never contains this character."""
 _NAME = re.compile(r"[\w\0]+(?:[.-][\w\0]+)*")
 _LINES = re.compile(r"[^\n]+")
 _REMEMBERED = 20_000
@@ -84,7 +84,7 @@ class Redactor:
         "_learning",
         "_long",
         "_marks",
-        "_of_cookies",
+        "_cookie_pattern",
         "_plain",
         "_strong",
         "_values",
@@ -92,9 +92,9 @@ class Redactor:
     )
 
     def __init__(self, secrets: Iterable[tuple[str, str]] = (), cookies: Iterable[str] = ()) -> None:
-        """cookies: names of the session cookies of applications."""
+        """Register (name, value) pairs of secrets. `cookies` names the applications' session cookies."""
         self._cookies = frozenset(cookies)
-        self._of_cookies = shapes.of_cookies(self._cookies)
+        self._cookie_pattern = shapes.of_cookies(self._cookies)
         self._strong = Needles()
         self._weak: dict[str, str] = {}
         self._long: dict[str, str] = {}
@@ -156,14 +156,14 @@ class Redactor:
         self._generation += 1
 
     def known_since(self, number: int) -> tuple[tuple[str, str], ...]:
-        """The secrets after the first ``number`` of them, for another process of the run.
+        """Return the secrets registered after the first ``number``, to share with another process of the run.
 
-        They must never be written to a file on the way.
+        The caller must never write them to a file.
         """
         return tuple((name, value) for value, name in islice(self._values.items(), number, None))
 
     def text(self, value: str) -> str:
-        """The text, cleaned (``text.clean``) and without secrets. Never raises: fails closed."""
+        """Return the text cleaned (``text.clean``) and redacted. On any error, the whole text is withheld."""
         # Most texts of a run occur again. A cached text is searched only for secrets registered since.
         since, before = self._cleaned.get(value, (-1, ""))
         generation = self._generation  # another thread may learn a secret meanwhile
@@ -182,10 +182,10 @@ class Redactor:
         return len(self._weak) > self._marks[since].weak or bool(self.leaks(content, since))
 
     def leaks(self, content: bytes, since: int = 0, *, recurs: bool = True) -> tuple[str, ...]:
-        """Names of the known secrets in these bytes, in any encoding. Sorted, unique.
+        """Return the sorted, unique names of the known secrets that occur in these bytes in any encoding.
 
-        ``since``: only secrets registered after this generation. ``recurs``: whether the same bytes may be searched
-        again, so that it pays to keep them decoded.
+        since: search only for secrets registered after this generation.
+        recurs: the same bytes may be searched again, so their decoded form is worth caching.
         """
         if self._generation == since > 0:
             return ()
@@ -197,7 +197,7 @@ class Redactor:
         return tuple(sorted(found))
 
     def leaks_packed(self, content: bytes) -> tuple[str, ...]:
-        """As ``leaks``, also inside zip and gzip. An archive that cannot be unpacked counts as a leak."""
+        """Return the known secrets in a file, including inside zip and gzip. An unreadable archive counts as a leak."""
         found = set(self.leaks(content))
         try:
             for part in packed.unpacked(content):
@@ -207,11 +207,11 @@ class Redactor:
         return tuple(sorted(found))
 
     def scrubbed(self, content: bytes) -> bytes | None:
-        """A zip or PNG without secrets; None for other formats."""
+        """Return a redacted copy of a zip or PNG file, or None for other formats."""
         return packed.rewritten(content, self.text, self.document)
 
     def document(self, value: str) -> str:
-        """As ``text``, for JSON: the values of fields such as ``password`` are replaced too."""
+        """Redact a JSON document like ``text``, and also replace the values of fields such as ``password``."""
         try:
             before = json.loads(value)
             after = shapes.document(before, self.text, self._cookies)
@@ -222,7 +222,7 @@ class Redactor:
         return self.text(value if after == before else json.dumps(after, ensure_ascii=False))
 
     def data(self, value: Any) -> Any:
-        """As ``document``, for JSON values: all texts and keys in them. Never raises."""
+        """Redact all strings and keys in a parsed JSON value. Never raises."""
         try:
             after = shapes.document(value, self.text, self._cookies)
             return (
@@ -235,7 +235,7 @@ class Redactor:
 
     def _redact(self, value: str) -> str:
         value = self._without_pieces(value)
-        # A pattern of all forms would be slow; hardly any text contains one.
+        # A regular expression for all secrets would be slow, so build one only for those that occur in this text.
         found = self._strong.within(value.encode("utf-8", "surrogatepass"))
         names = {form.decode("utf-8", "surrogatepass"): name for form, name in found.items()}
         strong = sorted(names, key=len, reverse=True)
@@ -247,7 +247,7 @@ class Redactor:
             value = (
                 _NAME.sub(lambda one: "[redacted]" if _INSIDE in one[0] else one[0], value) if weak else value
             )
-        value = self._of_cookies.sub(r"\g<keep>[redacted: cookie]", shapes.redacted(value))
+        value = self._cookie_pattern.sub(r"\g<keep>[redacted: cookie]", shapes.redacted(value))
         if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
             value = _RUNS.sub(self._unless_it_leaks, value)
             if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
@@ -257,7 +257,7 @@ class Redactor:
         return value
 
     def _without_pieces(self, value: str) -> str:
-        """Replace the beginnings and ends of long secrets, which remain where a tool cut a text."""
+        """Replace prefixes and suffixes of long secrets, which remain when a tool truncates its output."""
         for secret, name in self._long.items():
             mark = f"[redacted: {name}]"
             if secret[:_PIECE] in value:
@@ -267,7 +267,7 @@ class Redactor:
         return value
 
     def _decoded_leaks(self, content: bytes, first: int = 0, *, recurs: bool = True) -> set[str]:
-        """Names of the known secrets, from the ``first`` on, in these bytes after decoding every encoding."""
+        """Decode the content, and return the names of the known secrets in it, skipping the ``first`` oldest."""
         if len(self._plain) <= first:
             return set()
         return set(self._plain.within(encodings.decoded(content, recurs=recurs), first).values())
@@ -278,7 +278,11 @@ class Redactor:
 
 
 def _mark(found: re.Match[str], name: str) -> str:
-    """The rest of a name would tell a short secret, as in `db.[redacted: PASSWORD]-shop.svc`, so it goes too."""
+    """Return the replacement for a matched secret.
+
+    The rest of a name such as `db.[redacted: PASSWORD]-shop.svc` could reveal a short secret, so the whole name is
+    marked for redaction.
+    """
     before, after = (
         found.string[max(found.start() - 2, 0) : found.start()],
         found.string[found.end() : found.end() + 2],
@@ -295,7 +299,7 @@ def _is_public(value: str) -> bool:
 
 
 def _parts(whole: str) -> list[str]:
-    """The value, and those parts of it that are secrets too."""
+    """Return the value and the parts of it that must also be treated as secrets."""
     parts = [whole, whole.strip(), *encodings.meanings(whole)]
     lines = [line.strip() for line in whole.splitlines()]
     if len(lines) > 1:

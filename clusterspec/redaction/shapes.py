@@ -1,7 +1,7 @@
-"""Patterns of secrets whose values are not known.
+"""Patterns that detect secrets whose values are not known in advance.
 
-``redacted`` is for any text; ``document`` for parsed JSON, where field names identify secrets: cookies and
-headers of a HAR or a browser trace, the data of a Secret.
+Plain text is matched with regular expressions. In parsed JSON, field names also identify secrets: cookies and headers
+in a HAR file or browser trace, and the data of a Kubernetes Secret.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ _WEBHOOKS = (
     # Shoutrrr and Apprise: discord://TOKEN@ID
     r"\b(?:discord|slack|telegram|tgram|teams|msteams|pushover|pover|pushbullet|pbul)://"
 )
-"""The beginnings of URLs whose path is the credential."""
+"""Prefixes of webhook URLs whose path is the credential."""
 _VALUE = r"(?:(?<=\")(?!\[redacted)(?:[^\"\\]|\\.)+|(?<=')(?!\[redacted)(?:[^'\\]|\\.)+|(?![\[{\"'])[^\s\"',;&)}\\]+)"
 """The value after the name of a secret: up to the closing quotation mark, or one word."""
 
@@ -148,7 +148,7 @@ _SHAPE_OF_SECRET = frozenset({"data", "stringData"})
 
 
 def redacted(text: str) -> str:
-    """The text with everything that looks like a secret replaced. Line breaks and quotation marks stay."""
+    """Replace everything that looks like a secret, preserving line breaks and quotation marks."""
     for name, pattern, keep in PATTERNS:
         text = pattern.sub(f"{keep}[redacted: {name}]", text)
     if "<input" in text.lower():
@@ -161,13 +161,13 @@ def redacted(text: str) -> str:
 
 
 def of_cookies(names: Iterable[str]) -> re.Pattern[str]:
-    """Return the pattern of cookies with these names in a text; ``keep`` is the part before a value."""
+    """Return a pattern that matches cookies with these names. Its ``keep`` group is the text before the value."""
     known = "|".join(map(re.escape, names)) or r"(?!)"
     return re.compile(rf"(?P<keep>(?<![\w-])(?:{known})(?:=|[\"']\s*[:,]\s*[\"']))(?!\[redacted)[^;\s\"'&,]+")
 
 
 def document(value: Any, text: Callable[[str], str], cookies: Collection[str] = ()) -> Any:
-    """Parsed JSON with ``text`` applied to every string, and with the values of secret fields replaced."""
+    """Return parsed JSON with ``text`` applied to every string and the values of secret fields replaced."""
     if isinstance(value, str):
         return text(value)
     if isinstance(value, list):

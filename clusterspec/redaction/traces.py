@@ -29,7 +29,7 @@ _OUT = "[removed]"
 
 
 def scrubbed(trace: bytes, redactor: Redactor) -> bytes:
-    """The trace without secrets. Raises ValueError if it is not a trace."""
+    """Return a copy of the trace without secrets. Raises ValueError if it is not a zip file."""
     made = io.BytesIO()
     try:
         with (
@@ -102,5 +102,5 @@ _HIDDEN = re.compile(r"(?i)(<input\b[^>]*?\bvalue\s*=\s*)(\"[^\"]*\"|'[^']*')")
 
 
 def _unfilled(text: str) -> str:
-    """The HTML without the values of its fields: hidden fields hold codes."""
+    """Remove the values of HTML input fields, because hidden fields contain authorization codes."""
     return _HIDDEN.sub(rf'\1"{_OUT}"', text) if "<input" in text.lower() else text
