@@ -14,12 +14,12 @@ from clusterspec import text as words
 
 SHORTEST = 8
 """Minimum length of a base64 fragment to search for. Shorter fragments would match by accident."""
-_RUN = re.compile(rb"[A-Za-z0-9+/_-]{12,}")
+_BASE64_RUN = re.compile(rb"[A-Za-z0-9+/_-]{12,}")
 _ESCAPED = re.compile(rb"\\u([0-9A-Fa-f]{4})|\\x([0-9A-Fa-f]{2})|\\([\"'\\/nrt])")
 _ENTITY = re.compile(rb"&(?:#\d{1,7}|#[xX][0-9A-Fa-f]{1,6}|[A-Za-z]{2,8});")
 _PLAIN = {b"n": b"\n", b"r": b"\r", b"t": b"\t"}
 _DEPTH = 3
-_RECORDS = range(512, 256 * 1024)
+_CACHED_SIZES = range(512, 256 * 1024)
 """Size range of a scenario record in bytes. Records are rescanned for each new secret, so decoding is cached."""
 _SESSION_LENGTH = 16
 _SESSION = re.compile(r'"(?:jti|sid|session\w*|state_checker|\w*token)"\s*:\s*"([^"]{16,})"')
@@ -43,15 +43,15 @@ def forms(value: str) -> Iterator[str]:
         yield plain.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace('"', "&quot;")
         yield html.escape(plain).replace("&quot;", "&#34;").replace("&#x27;", "&#39;")  # as markupsafe does
         encoded = plain.encode("utf-8", "surrogatepass")
-        for once in (
+        for quoted in (
             quote(encoded),
             quote(encoded, safe=""),
             quote_plus(encoded),
             quote(encoded, safe="!*'()~"),
         ):
-            yield once
-            yield re.sub("%[0-9A-F]{2}", lambda found: found[0].lower(), once)
-            yield quote(once, safe="")
+            yield quoted
+            yield re.sub("%[0-9A-F]{2}", lambda match: match[0].lower(), quoted)
+            yield quote(quoted, safe="")
 
 
 def base64_forms(raw: bytes) -> Iterator[str]:
@@ -86,67 +86,69 @@ def meanings(value: str) -> Iterator[str]:
         if text.startswith("{"):
             yield from _SESSION.findall(text)
         else:
-            yield from (each for each in (text, *text.split(".")) if len(each) >= _SESSION_LENGTH)
+            yield from (
+                candidate for candidate in (text, *text.split(".")) if len(candidate) >= _SESSION_LENGTH
+            )
 
 
 def decoded(content: bytes, *, recurs: bool = True) -> bytes:
     """Return the content together with everything decoded from its nested URL, HTML, JSON and base64 encodings."""
-    return (_remembered if recurs and len(content) in _RECORDS else _joined)(content)
+    return (_join_layers_cached if recurs and len(content) in _CACHED_SIZES else _join_layers)(content)
 
 
-def _joined(content: bytes) -> bytes:
-    return b"\0".join(_layers(content))
+def _join_layers(content: bytes) -> bytes:
+    return b"\0".join(_decode_layers(content))
 
 
-_remembered = lru_cache(maxsize=1024)(_joined)
+_join_layers_cached = lru_cache(maxsize=1024)(_join_layers)
 
 
-def _layers(content: bytes) -> Iterator[bytes]:
+def _decode_layers(content: bytes) -> Iterator[bytes]:
     layer = [content]
     for _ in range(_DEPTH):
         yield from layer
-        following: list[bytes] = []
+        next_layer: list[bytes] = []
         for part in layer:
-            plain = _unescaped(part)
+            plain = _unescape_all(part)
             if plain != part:
                 yield plain
-            if runs := {run for each in {part, plain} for run in _RUN.findall(each)}:
-                following.append(b"\0".join(_of_base64(runs)))
-        layer = following
+            if runs := {run for variant in {part, plain} for run in _BASE64_RUN.findall(variant)}:
+                next_layer.append(b"\0".join(_decode_base64_runs(runs)))
+        layer = next_layer
     yield from layer
 
 
-def _unescaped(content: bytes) -> bytes:
+def _unescape_all(content: bytes) -> bytes:
     for _ in range(_DEPTH):
         before = content
         if b"%" in content:
             content = unquote_to_bytes(content)
         if b"&" in content:
-            content = _ENTITY.sub(_character, content)
+            content = _ENTITY.sub(_decode_entity, content)
         if b"\\" in content:
-            content = _ESCAPED.sub(_unescape, content)
+            content = _ESCAPED.sub(_decode_escape, content)
         if content == before:
             break
     return content
 
 
-def _unescape(found: re.Match[bytes]) -> bytes:
-    if code := found[1] or found[2]:
+def _decode_escape(match: re.Match[bytes]) -> bytes:
+    if code := match[1] or match[2]:
         return chr(int(code, 16)).encode("utf-8", "surrogatepass")
-    return _PLAIN.get(found[3], found[3])
+    return _PLAIN.get(match[3], match[3])
 
 
-def _character(found: re.Match[bytes]) -> bytes:
-    return html.unescape(found[0].decode("ascii")).encode("utf-8", "surrogatepass")
+def _decode_entity(match: re.Match[bytes]) -> bytes:
+    return html.unescape(match[0].decode("ascii")).encode("utf-8", "surrogatepass")
 
 
-def _of_base64(runs: set[bytes]) -> Iterator[bytes]:
+def _decode_base64_runs(runs: set[bytes]) -> Iterator[bytes]:
     """Decode each run of base64 characters at all four possible alignments."""
     for run in sorted(runs):
         letters = run.translate(_TO_STANDARD)
-        for begin in range(4):
-            whole = letters[begin:]
+        for offset in range(4):
+            aligned = letters[offset:]
             # An incomplete last group still holds some bytes.
-            rest = len(whole) % 4
-            whole = whole[:-1] if rest == 1 else whole + b"=" * (-len(whole) % 4)
-            yield base64.b64decode(whole)
+            rest = len(aligned) % 4
+            aligned = aligned[:-1] if rest == 1 else aligned + b"=" * (-len(aligned) % 4)
+            yield base64.b64decode(aligned)

@@ -5,7 +5,7 @@ from __future__ import annotations
 _WORD = 8
 _WINDOW = 2 * _WORD - 1
 """Any span of this many bytes contains a complete word that is aligned to a multiple of ``_WORD``."""
-_FEW = 8
+_MAX_DIRECT_SEARCH = 8
 """Up to this many needles, searching for each one directly is faster than using the index."""
 
 
@@ -25,27 +25,27 @@ class Needles:
         """Add a byte string. A duplicate keeps its original name."""
         if needle in self._names:
             return
-        number = len(self._all)
+        index = len(self._all)
         self._names[needle] = name
         self._all.append(needle)
         if len(needle) < _WINDOW:
-            self._short.append(number)
+            self._short.append(index)
             return
         # Index the middle of the needle, because many tokens share a prefix.
         middle = (len(needle) - _WINDOW) // 2
-        for at in range(middle, middle + _WORD):
-            self._by_word.setdefault(_words(needle[at : at + _WORD])[0], []).append(number)
+        for offset in range(middle, middle + _WORD):
+            self._by_word.setdefault(_split_words(needle[offset : offset + _WORD])[0], []).append(index)
 
     def within(self, content: bytes, first: int = 0) -> dict[bytes, str]:
         """Return the needles that occur in the content, with their names, skipping the `first` oldest needles."""
-        if len(self._all) - first <= _FEW:
-            possible = self._all[first:]
+        if len(self._all) - first <= _MAX_DIRECT_SEARCH:
+            candidates = self._all[first:]
         else:
-            words = set(filter(self._by_word.__contains__, _words(content)))
-            numbers = {*self._short, *(number for word in words for number in self._by_word[word])}
-            possible = [self._all[number] for number in numbers if number >= first]
-        return {needle: self._names[needle] for needle in possible if needle in content}
+            words = set(filter(self._by_word.__contains__, _split_words(content)))
+            indexes = {*self._short, *(index for word in words for index in self._by_word[word])}
+            candidates = [self._all[index] for index in indexes if index >= first]
+        return {needle: self._names[needle] for needle in candidates if needle in content}
 
 
-def _words(content: bytes) -> memoryview:
+def _split_words(content: bytes) -> memoryview:
     return memoryview(content)[: len(content) - len(content) % _WORD].cast("Q")

@@ -10,17 +10,17 @@ import zipfile
 import zlib
 from collections.abc import Callable, Iterable, Iterator
 
-_LIMIT = 64 * 1024 * 1024
-_DEEPEST = 3
+_MAX_UNPACKED_BYTES = 64 * 1024 * 1024
+_MAX_DEPTH = 3
 _ZIP = b"PK\x03\x04"
 _GZIP = b"\x1f\x8b"
 _PNG = b"\x89PNG\r\n\x1a\n"
-_DRAWN = frozenset({b"IHDR", b"PLTE", b"IDAT", b"IEND", b"tRNS", b"gAMA", b"sRGB", b"pHYs", b"cHRM"})
+_IMAGE_CHUNKS = frozenset({b"IHDR", b"PLTE", b"IDAT", b"IEND", b"tRNS", b"gAMA", b"sRGB", b"pHYs", b"cHRM"})
 """The PNG chunks that are needed to render the image. All other chunks hold metadata."""
 _COMPRESSED = frozenset({b"zTXt", b"iTXt", b"iCCP"})
 _PICTURES = (_PNG, b"\xff\xd8\xff", b"GIF8", b"RIFF", b"wOFF", b"wOF2", b"\x00\x01\x00\x00", b"OTTO")
 """Magic bytes of image and font formats, which are not redacted."""
-_ENTRY = "[redacted: {}]"
+_PLACEHOLDER = "[redacted: {}]"
 
 
 def unpacked(content: bytes, depth: int = 0) -> Iterator[bytes]:
@@ -28,24 +28,24 @@ def unpacked(content: bytes, depth: int = 0) -> Iterator[bytes]:
 
     Raises ValueError, or the format reader's exception, if the file is too large or corrupt.
     """
-    if depth > _DEEPEST:
+    if depth > _MAX_DEPTH:
         raise ValueError("the archive is nested too deeply")
     parts: Iterable[bytes] = ()
     if content.startswith(_ZIP):
         with zipfile.ZipFile(io.BytesIO(content)) as archive:
             members = archive.infolist()
-            if sum(member.file_size for member in members) > _LIMIT:
+            if sum(member.file_size for member in members) > _MAX_UNPACKED_BYTES:
                 raise ValueError("the unpacked archive exceeds 64 MiB")
             parts = [archive.read(member) for member in members]
             parts += [f"{member.filename}\n".encode() + member.comment for member in members]
     elif content.startswith(_GZIP):
-        machine = zlib.decompressobj(wbits=31)
-        part = machine.decompress(content, _LIMIT)
-        if machine.unconsumed_tail or not machine.eof or machine.unused_data:
+        decompressor = zlib.decompressobj(wbits=31)
+        part = decompressor.decompress(content, _MAX_UNPACKED_BYTES)
+        if decompressor.unconsumed_tail or not decompressor.eof or decompressor.unused_data:
             raise ValueError("the gzip data exceeds 64 MiB, is truncated, or has trailing bytes")
         parts = [part]
     elif content.startswith(_PNG):
-        parts = [_inflated(data) for kind, data in _chunks(content) if kind in _COMPRESSED]
+        parts = [_inflate_chunk(data) for kind, data in _read_chunks(content) if kind in _COMPRESSED]
     for part in parts:
         yield part
         yield from unpacked(part, depth + 1)
@@ -58,30 +58,30 @@ def rewritten(content: bytes, text: Callable[[str], str], document: Callable[[st
     placeholder. Raises ValueError, or the format reader's exception, if the file is too large or corrupt.
     """
     if content.startswith(_PNG):
-        return _picture(content)
+        return _strip_png_metadata(content)
     if not content.startswith(_ZIP):
         return None
-    made = io.BytesIO()
+    buffer = io.BytesIO()
     with (
         zipfile.ZipFile(io.BytesIO(content)) as archive,
-        zipfile.ZipFile(made, "w", zipfile.ZIP_DEFLATED) as anew,
+        zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as output,
     ):
-        if sum(member.file_size for member in archive.infolist()) > _LIMIT:
+        if sum(member.file_size for member in archive.infolist()) > _MAX_UNPACKED_BYTES:
             raise ValueError("the unpacked archive exceeds 64 MiB")
         for member in archive.infolist():
-            anew.writestr(text(member.filename), _member(archive.read(member), text, document))
-    return made.getvalue()
+            output.writestr(text(member.filename), _redact_member(archive.read(member), text, document))
+    return buffer.getvalue()
 
 
-def _member(content: bytes, text: Callable[[str], str], document: Callable[[str], str]) -> bytes:
+def _redact_member(content: bytes, text: Callable[[str], str], document: Callable[[str], str]) -> bytes:
     if content.startswith(_PNG):
-        return _picture(content)
+        return _strip_png_metadata(content)
     if content.startswith(_PICTURES) or not content:
         return content
     try:
         decoded = content.decode("utf-8")
     except UnicodeDecodeError:
-        return _ENTRY.format("neither text nor a picture").encode()
+        return _PLACEHOLDER.format("neither text nor a picture").encode()
     if not decoded.lstrip().startswith(("{", "[")):
         return text(decoded).encode()
     if _is_json(decoded):
@@ -97,32 +97,32 @@ def _is_json(decoded: str) -> bool:
     return True
 
 
-def _picture(content: bytes) -> bytes:
-    made = [_PNG]
-    for kind, data in _chunks(content):
-        if kind in _DRAWN:
-            made += [struct.pack(">I", len(data)), kind, data, struct.pack(">I", zlib.crc32(kind + data))]
-    return b"".join(made)
+def _strip_png_metadata(content: bytes) -> bytes:
+    pieces = [_PNG]
+    for kind, data in _read_chunks(content):
+        if kind in _IMAGE_CHUNKS:
+            pieces += [struct.pack(">I", len(data)), kind, data, struct.pack(">I", zlib.crc32(kind + data))]
+    return b"".join(pieces)
 
 
-def _chunks(content: bytes) -> Iterator[tuple[bytes, bytes]]:
+def _read_chunks(content: bytes) -> Iterator[tuple[bytes, bytes]]:
     """Yield the type and data of each PNG chunk. Raises ValueError if the file is truncated."""
-    at, kind = len(_PNG), b""
+    offset, kind = len(_PNG), b""
     while kind != b"IEND":
-        (length,) = struct.unpack(">I", content[at : at + 4].ljust(4, b"\xff"))
-        kind, data = content[at + 4 : at + 8], content[at + 8 : at + 8 + length]
+        (length,) = struct.unpack(">I", content[offset : offset + 4].ljust(4, b"\xff"))
+        kind, data = content[offset + 4 : offset + 8], content[offset + 8 : offset + 8 + length]
         if len(data) != length:
             raise ValueError("the PNG file is truncated")
         yield kind, data
-        at += length + 12
+        offset += length + 12
 
 
-def _inflated(data: bytes) -> bytes:
+def _inflate_chunk(data: bytes) -> bytes:
     """Return a compressed chunk followed by its decompressed text, which starts somewhere after the keyword."""
-    found = [data]
-    for begin in (match.start() for match in re.finditer(rb"\x78[\x01\x5e\x9c\xda]", data)):
+    pieces = [data]
+    for offset in (match.start() for match in re.finditer(rb"\x78[\x01\x5e\x9c\xda]", data)):
         try:
-            found.append(zlib.decompressobj().decompress(data[begin:], _LIMIT))
+            pieces.append(zlib.decompressobj().decompress(data[offset:], _MAX_UNPACKED_BYTES))
         except zlib.error:
             continue
-    return b"\n".join(found)
+    return b"\n".join(pieces)

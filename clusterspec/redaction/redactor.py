@@ -24,19 +24,19 @@ from clusterspec.redaction.needles import Needles
 WITHHELD = "[withheld: this text could not be checked for secrets]"
 STRONG = 8
 """Minimum length at which a known secret is unlikely to match an ordinary word by accident."""
-_LINE = 16
+_MIN_LINE_LENGTH = 16
 """A line of a multi-line secret (a PEM key) is itself a secret if it has at least this length."""
-_CUT_FROM = 48
-_CUT = 24
+_LONG_SECRET_LENGTH = 48
+_TRUNCATED_LENGTH = 24
 """The first and last characters of a long secret are secrets too, since tools truncate long values."""
-_PIECE = 12
+_MIN_FRAGMENT_LENGTH = 12
 """Minimum length of a secret's prefix or suffix that is recognized in truncated text."""
-_COMMON = re.compile(r"[\w+]+://|eyJ|[{\[-]|[\w.-]+:\s")
+_COMMON_PREFIX = re.compile(r"[\w+]+://|eyJ|[{\[-]|[\w.-]+:\s")
 """Prefixes that secrets share with ordinary text: URLs, JWTs, JSON and YAML."""
 _CERTIFICATE = "-----BEGIN CERTIFICATE"
 _HOST_KEY = re.compile(r"(?:@[\w-]+\s+)?\S+\s+(?:sk-)?(?:ssh|ecdsa)-\S+\s+AAAA[A-Za-z0-9+/=]+(?:\s.*)?")
 """Matches a `known_hosts` line. Its hostname and address must stay readable in messages."""
-_RUNS = re.compile(
+_ENCODED_SPANS = re.compile(
     r"[A-Za-z0-9+/_-]{12,}={0,2}|[^\s\"'<>=#,;(){}\[\]]*%[0-9A-Fa-f]{2}[^\s\"'<>=#,;(){}\[\]]*"
 )
 """Matches base64 and URL-encoded spans, which may hide a secret in an encoding that was not precomputed."""
@@ -44,7 +44,7 @@ _INSIDE = "\0"
 """Placeholder for a short secret inside a name. Cleaned text never contains this character."""
 _NAME = re.compile(r"[\w\0]+(?:[.-][\w\0]+)*")
 _LINES = re.compile(r"[^\n]+")
-_REMEMBERED = 20_000
+_MAX_CACHED_TEXTS = 20_000
 """The largest number of redacted texts in the cache."""
 
 
@@ -126,32 +126,32 @@ class Redactor:
         An empty value, a certificate and ssh's host keys are ignored. A value shorter than ``STRONG`` is only replaced
         where it is a whole word, and is listed in ``weak``.
         """
-        whole, _ = words.decoded(value) if isinstance(value, bytes) else (value, True)
+        secret, _ = words.decoded(value) if isinstance(value, bytes) else (value, True)
         raw = value if isinstance(value, bytes) else value.encode("utf-8", "surrogatepass")
-        if not whole.strip() or _is_public(whole):
+        if not secret.strip() or _is_public(secret):
             return
         with self._learning:
-            if whole not in self._values:
-                self._learn(name, whole, raw)
+            if secret not in self._values:
+                self._learn(name, secret, raw)
 
-    def _learn(self, name: str, whole: str, raw: bytes) -> None:
+    def _learn(self, name: str, secret: str, raw: bytes) -> None:
         # Other threads may be reading: each dictionary is replaced, never changed.
         strong, plain, weak, long = self._strong, self._plain, dict(self._weak), dict(self._long)
-        for part in _parts(whole):
+        for part in _split_secret(secret):
             if len(part) < STRONG:
                 weak.setdefault(part, name)
                 continue
             for form in encodings.forms(part):
                 strong.add(form.encode("utf-8", "surrogatepass"), name)
-            for each in (part, words.clean(part), part.replace(" ", "+")):
-                plain.add(each.encode("utf-8", "surrogatepass"), name)
-            if len(part) >= _LINE and not _COMMON.match(part):
+            for variant in (part, words.clean(part), part.replace(" ", "+")):
+                plain.add(variant.encode("utf-8", "surrogatepass"), name)
+            if len(part) >= _MIN_LINE_LENGTH and not _COMMON_PREFIX.match(part):
                 long.setdefault(part, name)
-        if len(whole.strip()) >= STRONG:
+        if len(secret.strip()) >= STRONG:
             for form in encodings.base64_forms(raw):
                 strong.add(form.encode(), name)
         self._weak, self._long = weak, long
-        self._values = {**self._values, whole: name}
+        self._values = {**self._values, secret: name}
         self._marks.append(_Generation(len(strong), len(plain), len(weak)))
         self._generation += 1
 
@@ -165,17 +165,17 @@ class Redactor:
     def text(self, value: str) -> str:
         """Return the text cleaned (``text.clean``) and redacted. On any error, the whole text is withheld."""
         # Most texts of a run occur again. A cached text is searched only for secrets registered since.
-        since, before = self._cleaned.get(value, (-1, ""))
+        since, redacted = self._cleaned.get(value, (-1, ""))
         generation = self._generation  # another thread may learn a secret meanwhile
         try:
             if since < 0 or self.affected(value.encode("utf-8", "backslashreplace"), since):
-                before = self._redact(words.clean(value))
+                redacted = self._redact(words.clean(value))
         except Exception:  # noqa: BLE001 - an unchecked text must not be written
             return WITHHELD
-        if since < 0 and len(self._cleaned) >= _REMEMBERED:
+        if since < 0 and len(self._cleaned) >= _MAX_CACHED_TEXTS:
             self._cleaned.clear()
-        self._cleaned[value] = (generation, before)
-        return before
+        self._cleaned[value] = (generation, redacted)
+        return redacted
 
     def affected(self, content: bytes, since: int) -> bool:
         """Whether these bytes may hold a secret registered after this generation, and must be redacted again."""
@@ -190,21 +190,21 @@ class Redactor:
         if self._generation == since > 0:
             return ()
         mark = self._marks[since]
-        found = set(self._strong.within(content, mark.strong).values())
-        found |= self._decoded_leaks(content, mark.plain, recurs=recurs)
+        names = set(self._strong.within(content, mark.strong).values())
+        names |= self._find_encoded_leaks(content, mark.plain, recurs=recurs)
         if not since and b"PRIVATE KEY-----" in content and _holds_private_key(content):
-            found.add("private key")
-        return tuple(sorted(found))
+            names.add("private key")
+        return tuple(sorted(names))
 
     def leaks_packed(self, content: bytes) -> tuple[str, ...]:
         """Return the known secrets in a file, including inside zip and gzip. An unreadable archive counts as a leak."""
-        found = set(self.leaks(content))
+        names = set(self.leaks(content))
         try:
             for part in packed.unpacked(content):
-                found.update(self.leaks(part))
+                names.update(self.leaks(part))
         except Exception:  # noqa: BLE001 - a broken or oversized archive cannot be checked: fail closed
-            found.add("an archive that could not be checked")
-        return tuple(sorted(found))
+            names.add("an archive that could not be checked")
+        return tuple(sorted(names))
 
     def scrubbed(self, content: bytes) -> bytes | None:
         """Return a redacted copy of a zip or PNG file, or None for other formats."""
@@ -234,61 +234,65 @@ class Redactor:
             return WITHHELD
 
     def _redact(self, value: str) -> str:
-        value = self._without_pieces(value)
+        value = self._redact_fragments(value)
         # A regular expression for all secrets would be slow, so build one only for those that occur in this text.
-        found = self._strong.within(value.encode("utf-8", "surrogatepass"))
-        names = {form.decode("utf-8", "surrogatepass"): name for form, name in found.items()}
+        occurrences = self._strong.within(value.encode("utf-8", "surrogatepass"))
+        names = {form.decode("utf-8", "surrogatepass"): name for form, name in occurrences.items()}
         strong = sorted(names, key=len, reverse=True)
         weak = sorted((form for form in self._weak if form in value), key=len, reverse=True)
         if strong or weak:
-            either = [*map(re.escape, strong), *(rf"(?<!\w){re.escape(form)}(?!\w)" for form in weak)]
+            alternatives = [*map(re.escape, strong), *(rf"(?<!\w){re.escape(form)}(?!\w)" for form in weak)]
             names = self._weak | names
-            value = re.sub("|".join(either), lambda one: _mark(one, names[one[0]]), value)
+            value = re.sub(
+                "|".join(alternatives), lambda match: _choose_replacement(match, names[match[0]]), value
+            )
             value = (
-                _NAME.sub(lambda one: "[redacted]" if _INSIDE in one[0] else one[0], value) if weak else value
+                _NAME.sub(lambda match: "[redacted]" if _INSIDE in match[0] else match[0], value)
+                if weak
+                else value
             )
         value = self._cookie_pattern.sub(r"\g<keep>[redacted: cookie]", shapes.redacted(value))
-        if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
-            value = _RUNS.sub(self._unless_it_leaks, value)
-            if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
-                value = _LINES.sub(self._unless_it_leaks, value)
-                if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
+        if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
+            value = _ENCODED_SPANS.sub(self._redact_leaking_match, value)
+            if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
+                value = _LINES.sub(self._redact_leaking_match, value)
+                if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
                     return WITHHELD
         return value
 
-    def _without_pieces(self, value: str) -> str:
+    def _redact_fragments(self, value: str) -> str:
         """Replace prefixes and suffixes of long secrets, which remain when a tool truncates its output."""
         for secret, name in self._long.items():
             mark = f"[redacted: {name}]"
-            if secret[:_PIECE] in value:
-                value = _without_beginning(value, secret, mark)
-            if secret[-_PIECE:] in value:
-                value = _without_beginning(value[::-1], secret[::-1], mark[::-1])[::-1]
+            if secret[:_MIN_FRAGMENT_LENGTH] in value:
+                value = _redact_prefixes(value, secret, mark)
+            if secret[-_MIN_FRAGMENT_LENGTH:] in value:
+                value = _redact_prefixes(value[::-1], secret[::-1], mark[::-1])[::-1]
         return value
 
-    def _decoded_leaks(self, content: bytes, first: int = 0, *, recurs: bool = True) -> set[str]:
+    def _find_encoded_leaks(self, content: bytes, first: int = 0, *, recurs: bool = True) -> set[str]:
         """Decode the content, and return the names of the known secrets in it, skipping the ``first`` oldest."""
         if len(self._plain) <= first:
             return set()
         return set(self._plain.within(encodings.decoded(content, recurs=recurs), first).values())
 
-    def _unless_it_leaks(self, found: re.Match[str]) -> str:
-        names = self._decoded_leaks(found[0].encode("utf-8", "backslashreplace"))
-        return f"[redacted: {min(names)}]" if names else found[0]
+    def _redact_leaking_match(self, match: re.Match[str]) -> str:
+        names = self._find_encoded_leaks(match[0].encode("utf-8", "backslashreplace"))
+        return f"[redacted: {min(names)}]" if names else match[0]
 
 
-def _mark(found: re.Match[str], name: str) -> str:
+def _choose_replacement(match: re.Match[str], name: str) -> str:
     """Return the replacement for a matched secret.
 
     The rest of a name such as `db.[redacted: PASSWORD]-shop.svc` could reveal a short secret, so the whole name is
     marked for redaction.
     """
     before, after = (
-        found.string[max(found.start() - 2, 0) : found.start()],
-        found.string[found.end() : found.end() + 2],
+        match.string[max(match.start() - 2, 0) : match.start()],
+        match.string[match.end() : match.end() + 2],
     )
     is_inside = re.fullmatch(r"\w[.-]", before) or re.fullmatch(r"[.-]\w", after)
-    return _INSIDE if len(found[0]) < STRONG and is_inside else f"[redacted: {name}]"
+    return _INSIDE if len(match[0]) < STRONG and is_inside else f"[redacted: {name}]"
 
 
 def _is_public(value: str) -> bool:
@@ -298,23 +302,29 @@ def _is_public(value: str) -> bool:
     return bool(lines) and all(map(_HOST_KEY.fullmatch, lines))
 
 
-def _parts(whole: str) -> list[str]:
+def _split_secret(secret: str) -> list[str]:
     """Return the value and the parts of it that must also be treated as secrets."""
-    parts = [whole, whole.strip(), *encodings.meanings(whole)]
-    lines = [line.strip() for line in whole.splitlines()]
+    parts = [secret, secret.strip(), *encodings.meanings(secret)]
+    lines = [line.strip() for line in secret.splitlines()]
     if len(lines) > 1:
         # A PEM key is often indented or folded; its first and last lines are not secret.
-        return parts + [line for line in lines if len(line) >= _LINE and not line.startswith("-----")]
-    return [*parts, whole[:_CUT], whole[-_CUT:]] if len(whole) >= _CUT_FROM else parts
+        return parts + [
+            line for line in lines if len(line) >= _MIN_LINE_LENGTH and not line.startswith("-----")
+        ]
+    return (
+        [*parts, secret[:_TRUNCATED_LENGTH], secret[-_TRUNCATED_LENGTH:]]
+        if len(secret) >= _LONG_SECRET_LENGTH
+        else parts
+    )
 
 
-def _without_beginning(text: str, secret: str, mark: str) -> str:
-    at = text.find(secret[:_PIECE])
-    while at >= 0:
-        same = (a == b for a, b in zip(text[at:], secret, strict=False))
-        end = at + sum(takewhile(bool, same))
-        text = text[:at] + mark + text[end:]
-        at = text.find(secret[:_PIECE], at + len(mark))
+def _redact_prefixes(text: str, secret: str, mark: str) -> str:
+    start = text.find(secret[:_MIN_FRAGMENT_LENGTH])
+    while start >= 0:
+        same = (a == b for a, b in zip(text[start:], secret, strict=False))
+        end = start + sum(takewhile(bool, same))
+        text = text[:start] + mark + text[end:]
+        start = text.find(secret[:_MIN_FRAGMENT_LENGTH], start + len(mark))
     return text
 
 

@@ -134,17 +134,17 @@ PATTERNS: tuple[tuple[str, re.Pattern[str], str], ...] = (
 
 _BASE64_PEM = re.compile(r"LS0tLS1CRUdJTi[A-Za-z0-9+/]{20,}={0,2}")
 _SECRET = re.compile(r"\bkind\\*[\"']?:\s*\\*[\"']?Secret\b")
-_OF_YAML = re.compile(
+_YAML_SECRET_DATA = re.compile(
     r"(?m)(?P<keep>(?:^[E>+?|\s-]*\s|\\n\s+)[\w.-]+:\s+)(?!\[redacted)[A-Za-z0-9+/]{8,}={0,2}(?=\s*$|\\n|[\"'])"
 )
-_OF_JSON = re.compile(r"(?P<keep>[\"'](?:data|stringData)\\*[\"']:\s*)\{[^{}]*\}")
+_JSON_SECRET_DATA = re.compile(r"(?P<keep>[\"'](?:data|stringData)\\*[\"']:\s*)\{[^{}]*\}")
 _INPUT = re.compile(r"(?i)<input\b[^>]*>")
-_TELLING = re.compile(
+_SENSITIVE_INPUT = re.compile(
     r"(?i)type=[\"']?password|name=[\"']?[\w.-]*(?:csrf|token|password|secret|code|saml|state)"
 )
-_CONTENT = re.compile(r"(?i)(?P<keep>\b__playwright_value_=|\bvalue=)(?:\"[^\"]*\"|'[^']*'|[^\s>]+)")
+_INPUT_VALUE = re.compile(r"(?i)(?P<keep>\b__playwright_value_=|\bvalue=)(?:\"[^\"]*\"|'[^']*'|[^\s>]+)")
 _NAMES = re.compile(rf"(?i)(?:{_KEYS}|{_HEADERS}|{_COOKIES})")
-_SHAPE_OF_SECRET = frozenset({"data", "stringData"})
+_SECRET_DATA_KEYS = frozenset({"data", "stringData"})
 
 
 def redacted(text: str) -> str:
@@ -152,18 +152,20 @@ def redacted(text: str) -> str:
     for name, pattern, keep in PATTERNS:
         text = pattern.sub(f"{keep}[redacted: {name}]", text)
     if "<input" in text.lower():
-        text = _INPUT.sub(_without_value, text)
+        text = _INPUT.sub(_redact_input_value, text)
     if _SECRET.search(text):
-        text = _OF_JSON.sub(
-            r'\g<keep>"[redacted: a Secret]"', _OF_YAML.sub(r"\g<keep>[redacted: a Secret]", text)
+        text = _JSON_SECRET_DATA.sub(
+            r'\g<keep>"[redacted: a Secret]"', _YAML_SECRET_DATA.sub(r"\g<keep>[redacted: a Secret]", text)
         )
-    return _BASE64_PEM.sub(_unless_public, text)
+    return _BASE64_PEM.sub(_redact_private_pem, text)
 
 
 def of_cookies(names: Iterable[str]) -> re.Pattern[str]:
     """Return a pattern that matches cookies with these names. Its ``keep`` group is the text before the value."""
-    known = "|".join(map(re.escape, names)) or r"(?!)"
-    return re.compile(rf"(?P<keep>(?<![\w-])(?:{known})(?:=|[\"']\s*[:,]\s*[\"']))(?!\[redacted)[^;\s\"'&,]+")
+    alternatives = "|".join(map(re.escape, names)) or r"(?!)"
+    return re.compile(
+        rf"(?P<keep>(?<![\w-])(?:{alternatives})(?:=|[\"']\s*[:,]\s*[\"']))(?!\[redacted)[^;\s\"'&,]+"
+    )
 
 
 def document(value: Any, text: Callable[[str], str], cookies: Collection[str] = ()) -> Any:
@@ -171,42 +173,42 @@ def document(value: Any, text: Callable[[str], str], cookies: Collection[str] = 
     if isinstance(value, str):
         return text(value)
     if isinstance(value, list):
-        return [document(each, text, cookies) for each in cast("list[Any]", value)]
+        return [document(child, text, cookies) for child in cast("list[Any]", value)]
     if not isinstance(value, Mapping):
         return value
-    known = cast("Mapping[str, Any]", value)
-    secret = known.get("kind") == "Secret"
-    named = known.get("name")
-    found: dict[str, Any] = {}
-    for key, each in known.items():
-        if secret and key in _SHAPE_OF_SECRET:
-            found[key] = "[redacted: a Secret]"
-        elif key == "value" and isinstance(named, str) and isinstance(each, str) and each:
+    mapping = cast("Mapping[str, Any]", value)
+    is_secret_object = mapping.get("kind") == "Secret"
+    entry_name = mapping.get("name")
+    cleaned: dict[str, Any] = {}
+    for key, child in mapping.items():
+        if is_secret_object and key in _SECRET_DATA_KEYS:
+            cleaned[key] = "[redacted: a Secret]"
+        elif key == "value" and isinstance(entry_name, str) and isinstance(child, str) and child:
             # A header, a cookie, a field of a form or of a store: {"name": ..., "value": ...}
-            telling = (
-                _NAMES.fullmatch(named) is not None
-                or named in cookies
-                or "expires" in known
-                or "httpOnly" in known
+            is_sensitive = (
+                _NAMES.fullmatch(entry_name) is not None
+                or entry_name in cookies
+                or "expires" in mapping
+                or "httpOnly" in mapping
             )
-            found[key] = "[redacted: value]" if telling else document(each, text, cookies)
-        elif isinstance(each, str) and each and (_NAMES.fullmatch(key) or key in cookies):
-            found[key] = each if each.startswith("[redacted") else "[redacted: value]"
+            cleaned[key] = "[redacted: value]" if is_sensitive else document(child, text, cookies)
+        elif isinstance(child, str) and child and (_NAMES.fullmatch(key) or key in cookies):
+            cleaned[key] = child if child.startswith("[redacted") else "[redacted: value]"
         else:
-            found[text(key)] = document(each, text, cookies)
-    return found
+            cleaned[text(key)] = document(child, text, cookies)
+    return cleaned
 
 
-def _without_value(found: re.Match[str]) -> str:
-    if not _TELLING.search(found[0]):
-        return found[0]
-    return _CONTENT.sub(r'\g<keep>"[redacted: field]"', found[0])
+def _redact_input_value(match: re.Match[str]) -> str:
+    if not _SENSITIVE_INPUT.search(match[0]):
+        return match[0]
+    return _INPUT_VALUE.sub(r'\g<keep>"[redacted: field]"', match[0])
 
 
-def _unless_public(found: re.Match[str]) -> str:
-    with_padding = found[0][: len(found[0]) // 4 * 4]
+def _redact_private_pem(match: re.Match[str]) -> str:
+    complete_groups = match[0][: len(match[0]) // 4 * 4]
     try:
-        private = b"PRIVATE KEY" in base64.b64decode(with_padding)
+        is_private = b"PRIVATE KEY" in base64.b64decode(complete_groups)
     except (binascii.Error, ValueError):
-        private = True
-    return "[redacted: private key]" if private else found[0]
+        is_private = True
+    return "[redacted: private key]" if is_private else match[0]
