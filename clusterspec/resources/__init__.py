@@ -1,1 +1,1 @@
-"""What scenarios create and remove: users, namespaces, zones, secrets, restore drills. Independent of pytest."""
+"""Temporary resources that scenarios create and clean up, such as users and namespaces. Independent of pytest."""

@@ -1,7 +1,7 @@
-"""The accounts that users get at the applications they sign in to, and their removal.
+"""Removes the application accounts that test users get by signing in.
 
-The identity provider does not notify applications of a removed user, so each application's own API is used. An
-application that does not answer is no failure of the scenario: the next run removes what is left.
+The identity provider does not notify applications when a user is deleted, so each application's own API is used. An
+unreachable application does not fail the scenario; the next run removes the remaining accounts.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from clusterspec.resources import web
 _SECONDS = 8.0
 _OK = range(200, 300)
 UNEXPECTED = (KeyError, TypeError, ValueError)
-"""Raised by `remove` of an application at an answer of another form."""
+"""Exceptions that an application's `remove` raises when a response has an unexpected structure."""
 MAIL = "example.org"
 """RFC 2606: mail to this domain is not delivered."""
 _NO_HEADERS: Mapping[str, str] = {}
@@ -33,7 +33,7 @@ _NO_HEADERS: Mapping[str, str] = {}
 
 @dataclass(frozen=True, slots=True)
 class _Administration:
-    """See `applications.application.Administration`. The credential is only read when it is needed."""
+    """Implements `applications.application.Administration`. The credential is read only when needed."""
 
     host: str
     read: Callable[[], Access]
@@ -58,7 +58,7 @@ class _Administration:
         status, document = web.ask(
             self.vantage, method, url, body, headers, roots=self.roots, timeout=_SECONDS
         )
-        # An application's own 404 is JSON; another one is a proxy's.
+        # An application's own 404 response is JSON; any other 404 comes from a proxy.
         if status not in expected or (status == NOT_FOUND and document is None):
             raise OSError(f"HTTP {status}: {str(document)[:200]}")
         try:
@@ -90,7 +90,7 @@ class Accounts:
                     application.api.remove(self._administration(application, planned), username)
                 except (CannotObserve, LeftOut, OSError, *UNEXPECTED) as error:
                     failures.append(f"the account of {name} at {party}: {error}")
-                    break  # the others would wait as long for the same answer
+                    break  # the remaining users would hit the same error or timeout
         return failures
 
     def administration(self, party: str) -> Administration:

@@ -1,4 +1,4 @@
-"""A scenario's own bucket in ActivityWatch."""
+"""Creates temporary ActivityWatch buckets for scenarios."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ from clusterspec.resources.run import Run
 
 
 class Buckets(Named[tuple[str, Page | NetworkFailure]]):
-    """Creates buckets as a user, and deletes them from inside. place: returns where it listens now, and the port."""
+    """Creates buckets as a signed-in user, and deletes them through ActivityWatch's localhost port.
+
+    place: returns the vantage point and port at which ActivityWatch currently listens.
+    """
 
     gone = "ActivityWatch has deleted the scenario's bucket"
 
@@ -25,7 +28,7 @@ class Buckets(Named[tuple[str, Page | NetworkFailure]]):
         self._place = place
 
     def make(self, user: Walker, host: str, text: str) -> tuple[str, Page | NetworkFailure]:
-        """Store an event in a new bucket; return the URL of its events, and the last answer."""
+        """Store an event in a new bucket. Return the URL of the bucket's events and the last response."""
         bucket = f"https://{host}/api/0/buckets/{self._note(self.run.new_name())}"
         page = user.post_json(
             bucket, {"client": "clusterspec", "type": "clusterspec", "hostname": "clusterspec"}

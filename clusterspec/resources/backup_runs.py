@@ -1,4 +1,4 @@
-"""Runs of a backup's CronJob outside its schedule."""
+"""Runs a backup CronJob on demand."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.resources.run import Run
 
 
 class BackupRuns(Drill):
-    """Creates Jobs from one CronJob. What they store is not removed."""
+    """Creates Jobs from one backup CronJob. The backups that they write are not removed."""
 
     def __init__(self, target: Target, api: Api, namespace: str, cron_job: str, run: Run) -> None:
         super().__init__(target, api, namespace, run)
@@ -41,9 +41,9 @@ class BackupRuns(Drill):
         return name
 
     def variable(self, name: str) -> str:
-        """Return the value of an environment variable of its containers. Raises CannotObserve."""
+        """Return the value of an environment variable in the CronJob's containers. Raises CannotObserve."""
         for container in parts(self._job(), "template", "spec", "containers"):
             for variable in parts(container, "env"):
                 if variable["name"] == name and "value" in variable:
                     return str(variable["value"])
-        raise CannotObserve(f"{name} of {self.cron_job}", self._api.vantage.name, "no container has it")
+        raise CannotObserve(f"{name} of {self.cron_job}", self._api.vantage.name, "no container sets this environment variable")

@@ -1,4 +1,4 @@
-"""The interface of everything that scenarios create, and its common part for things with a name."""
+"""Base classes for the temporary resources that scenarios create and clean up."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ ONCE = Timeouts(within=0.0)
 
 
 class Maker(ABC, Generic[T]):
-    """Creates things of one kind, and removes them again."""
+    """Creates temporary resources of one kind, and removes them afterwards."""
 
     @abstractmethod
     def make(self, *args: Any, **kwargs: Any) -> T:
-        """Create one. Raises CannotObserve; a partial one is removed with the others."""
+        """Create a resource. Raises CannotObserve; `remove` also cleans up a partially created resource."""
 
     @abstractmethod
     def remove(self, progress: Progress = SILENT) -> None:
@@ -34,7 +34,7 @@ class Maker(ABC, Generic[T]):
 
     @abstractmethod
     def sweep(self) -> Iterator[str]:
-        """Remove what ended runs left, and yield the name of each thing; those of live runs remain.
+        """Remove the resources that finished runs left behind, and yield their names. Active runs are not affected.
 
         Raises:
             CannotObserve: something could not be listed or removed; everything else was.
@@ -43,10 +43,10 @@ class Maker(ABC, Generic[T]):
 
 
 class Named(Maker[T]):
-    """The common part for things with a name. A subclass creates, lists and deletes one thing."""
+    """Base class for resources that are identified by name. Subclasses implement creation, listing and deletion."""
 
     gone: str
-    """The condition after a removal, as text."""
+    """Describes the state that cleanup waits for, in progress and error messages."""
 
     def __init__(self, run: Run) -> None:
         self.run = run
@@ -55,7 +55,7 @@ class Named(Maker[T]):
     def remove(self, progress: Progress = SILENT, timeouts: Timeouts | None = None) -> None:
         """Remove everything that this object created; retry, since a scenario may leave the cluster unhealthy.
 
-        timeouts: None for that of these things.
+        timeouts: None uses the default for this kind of resource.
         """
         self._begin(self.made)
         retry_cleanup(
@@ -63,32 +63,32 @@ class Named(Maker[T]):
         )
 
     def sweep(self) -> Iterator[str]:
-        """Remove what ended runs left, identified by name."""
+        """Remove the resources whose names show that a finished run left them behind."""
         left = list(filter(self.run.is_left, self._found()))
         self._begin(left)
         yield from self._removed(left)
 
     def _note(self, name: str) -> str:
-        """Record a name before the thing is created, so that a partial one is removed too."""
+        """Record a name before creating the resource, so that a partially created one is also removed."""
         self.made.append(name)
         return name
 
     def _begin(self, names: list[str]) -> None:
-        """Prepare the removal of all these at once."""
+        """Prepare to remove these resources. Called once, before they are deleted one by one."""
 
     def _timeouts(self) -> Timeouts:
         return REMOVED
 
     def _found(self) -> Iterable[str]:
-        """Return the names of all existing things, of any run. Raises CannotObserve."""
+        """Return the names of all existing resources of this kind, from any run. Raises CannotObserve."""
         return ()
 
     @abstractmethod
     def _take_away(self, name: str) -> None:
-        """Delete one; a missing one is ignored. Raises CannotObserve."""
+        """Delete one resource, ignoring a missing one. Raises CannotObserve."""
 
     def _removed(self, names: list[str]) -> Iterator[str]:
-        """Delete each and remove it from the list; finally raise the errors."""
+        """Delete each resource, drop it from `names` and yield its name. Errors are raised together at the end."""
         failures: dict[str, CannotObserve] = {}
         for name in tuple(names):
             try:
@@ -109,9 +109,9 @@ class Named(Maker[T]):
 def retry_cleanup(
     work: Callable[[], object], expected: str, progress: Progress = SILENT, timeouts: Timeouts = REMOVED
 ) -> None:
-    """Call ``work`` until it raises no CannotObserve; after the timeouts, or if it is denied, raise that.
+    """Retry ``work`` until it stops raising CannotObserve. Re-raise on timeout, or at once if access is denied.
 
-    expected: the condition.
+    expected: describes the state being waited for.
     """
 
     def attempt() -> Denied | None:

@@ -1,4 +1,4 @@
-"""The accepted settings of a cluster: a JSON file beside its inventory, which holds no secret and belongs in Git."""
+"""The baseline for settings drift: a JSON file next to the inventory. It has no secrets and belongs in Git."""
 
 from __future__ import annotations
 
@@ -30,19 +30,22 @@ _LARGEST = 16 * 2**20
 
 @dataclass(frozen=True, slots=True)
 class Present:
-    """The settings of each source, and why those of others could not be read. Some the inventory does not have."""
+    """The current settings of each source, and the error for each source that could not be read.
+
+    Sources that the inventory does not configure appear in neither mapping.
+    """
 
     settings: dict[str, Settings] = field(default_factory=dict[str, Settings])
     unread: dict[str, str] = field(default_factory=dict[str, str])
 
 
 def file_of(inventory: Path) -> Path:
-    """Return the file that belongs to an inventory."""
+    """Return the path of the baseline file for an inventory."""
     return inventory.with_suffix(SUFFIX)
 
 
 def read(file: Path) -> dict[str, Settings]:
-    """Return the accepted settings by source; none without the file. Raises ``Problem``."""
+    """Return the accepted settings by source, or an empty mapping if the file is missing. Raises ``Problem``."""
     if not file.exists():
         return {}
     try:
@@ -55,12 +58,12 @@ def read(file: Path) -> dict[str, Settings]:
             if isinstance(error, ValidationError)
             else error
         )
-        to_do = "correct or restore it, or remove it and accept anew"
+        to_do = "correct or restore the file, or remove it and accept the settings again"
         raise Problem(f"{file} cannot be read: {why}", to_do) from None
 
 
 def _place(error: ValidationError) -> str:
-    """Where an edit or a merge has damaged it: accepting anew would also accept whatever has drifted."""
+    """Locate the damage so that the user can repair the file. Recreating it would also accept any drift."""
     first = error.errors()[0]
     if first["type"] == "json_invalid":
         return first["msg"]
@@ -68,12 +71,12 @@ def _place(error: ValidationError) -> str:
 
 
 def write(file: Path, settings: Mapping[str, Settings]) -> None:
-    """Replace the file. Raises OSError."""
+    """Overwrite the baseline file. Raises OSError."""
     FORMAT.write(file, {"settings": settings})
 
 
 def present(target: Target, sources: Iterable[str] = _ALL) -> Present:
-    """Read the settings that the inventory gives access to. A source that repeats a known secret counts as unread."""
+    """Read the current settings of all accessible sources. A source that contains a known secret is not recorded."""
     found, secrets = Present(), dict[str, str]()
     with ExitStack() as stack, heard_by(lambda name, value: secrets.update({value: name})):
         products = Products(
@@ -98,7 +101,7 @@ def present(target: Target, sources: Iterable[str] = _ALL) -> Present:
 
 
 def accept_first(target: Target, inventory: Path) -> None:
-    """Accept the settings of a lab that was just built, as far as none are accepted yet."""
+    """Record the settings of a newly built lab as the baseline, for each source that has no baseline yet."""
     accepted = read(file := file_of(inventory))
     if new := present(target, (each for each in _ALL if each not in accepted)).settings:
         write(file, {**accepted, **new})

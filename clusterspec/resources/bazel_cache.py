@@ -1,4 +1,4 @@
-"""Entries in a remote cache of Bazel, by its HTTP protocol. It has no deletion: the cache evicts them."""
+"""Writes and reads test entries in a Bazel remote cache over HTTP. Entries cannot be deleted, only evicted."""
 
 from __future__ import annotations
 
@@ -14,18 +14,18 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 
 CREDENTIAL = "bazel-remote-cache"
-"""USER:PASSWORD of a client that may write."""
+"""The name of the credential that holds USER:PASSWORD for a client with write access."""
 
 
 @dataclass(frozen=True, slots=True)
 class Entries:
-    """An output file, and the result of an action that nothing will ask for. Both contain the text."""
+    """A test output file and a dummy action result, both containing `text`."""
 
     text: bytes
 
     @property
     def by_path(self) -> Mapping[str, bytes]:
-        """The content of both."""
+        """The content of both entries, keyed by URL path."""
         key = hashlib.sha256(self.text).hexdigest()
         # An ActionResult of the Remote Execution API with only its field 5, stdout_raw.
         return {f"cas/{key}": self.text, f"ac/{key}": b"\x2a%c%b" % (len(self.text), self.text)}
@@ -33,7 +33,7 @@ class Entries:
 
 @dataclass(frozen=True, slots=True)
 class Cache:
-    """The cache at one host. roots: the trusted CA certificates; None for this machine's."""
+    """A client for one cache. `roots` is the trusted CA bundle, or None for the system trust store."""
 
     host: str
     roots: Path | None
@@ -42,7 +42,7 @@ class Cache:
     def store(
         self, client: Vantage, *, stranger: bool = False
     ) -> tuple[Entries, tuple[http.Response | NetworkFailure, ...]]:
-        """Send new entries; return them and the answers. stranger: without the password."""
+        """Upload new entries, and return them with the responses. With `stranger`, upload without credentials."""
         entries = Entries(f"clusterspec {secrets.token_hex(16)}".encode())
         headers = {} if stranger else basic(self.access)
         return entries, tuple(
@@ -53,7 +53,7 @@ class Cache:
         )
 
     def fetch(self, client: Vantage, entries: Entries) -> tuple[http.Response | NetworkFailure, ...]:
-        """Return the answer for each entry, with the password."""
+        """Download each entry with credentials, and return the responses."""
         return tuple(
             http.get(client, f"https://{self.host}/{path}", verify=self.roots, headers=basic(self.access))
             for path in entries.by_path

@@ -1,4 +1,4 @@
-"""A scenario's own branches in the platform's Git repository. No other branch is changed."""
+"""Creates temporary branches in the platform's Git repository. No other branch is changed."""
 
 from __future__ import annotations
 
@@ -15,14 +15,17 @@ from clusterspec.resources.run import PREFIX, Run
 
 @dataclass(frozen=True, slots=True)
 class Branch:
-    """One branch; it exists on the server once something was pushed."""
+    """A temporary branch. It exists on the server after the first push."""
 
     vantage: Vantage
     remote: Remote
     name: str
 
     def push(self, files: Mapping[str, str]) -> str:
-        """Replace all its files by these (path and text), and return the hash of the commit. Raises CannotObserve."""
+        """Replace the branch's content with these files (path to text); return the commit hash.
+
+        Raises CannotObserve.
+        """
         return git_repository.push(self.vantage, self.remote, self.name, files)
 
 
@@ -32,7 +35,7 @@ class Branches(Named[Branch]):
     gone = "the scenarios' branches are removed from the Git server"
 
     def __init__(self, vantage: Vantage, remote: Remote, run: Run) -> None:
-        """vantage: runs git, with the files of this machine."""
+        """`vantage` is where git runs; it must share this machine's file system."""
         super().__init__(run)
         self._vantage, self._remote = vantage, remote
 

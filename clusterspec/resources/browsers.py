@@ -1,4 +1,4 @@
-"""The browser of this process, and those that dead processes left running."""
+"""Manages this process's browser, and cleans up browsers that killed processes left running."""
 
 from __future__ import annotations
 
@@ -18,44 +18,42 @@ KIND = "browsers"
 
 
 class Browsers(Maker[Browser]):
-    """One browser at a time; it is restarted when other root certificates are to be trusted."""
+    """Keeps one browser running, and restarts it when different root CAs must be trusted."""
 
     def __init__(self, run: Run) -> None:
         self._run = run
-        self._standing = ExitStack()
+        self._stack = ExitStack()
         self._browser: Browser | None = None
-        self._trusts = ""
+        self._roots_digest = ""
 
     def make(self, roots: Path | None) -> Browser:
-        """Return the browser that trusts only these roots (PEM; None: those of the public web)."""
+        """Return a browser that trusts only the CAs in this PEM file, or the public CAs if it is None."""
         trusts = hashlib.sha256(roots.read_bytes()).hexdigest() if roots else "public"
-        if self._browser is None or trusts != self._trusts:
+        if self._browser is None or trusts != self._roots_digest:
             self.remove()
-            folder = self._standing.enter_context(process_locks.folder(KIND, self._run.nonce))
-            self._browser = self._standing.enter_context(Browser(folder, roots))
-            self._trusts = trusts
+            folder = self._stack.enter_context(process_locks.folder(KIND, self._run.nonce))
+            self._browser = self._stack.enter_context(Browser(folder, roots))
+            self._roots_digest = trusts
         return self._browser
 
     def remove(self, progress: Progress = SILENT) -> None:
-        """End the browser and remove its files."""
+        """Close the browser and remove its files."""
         del progress  # it takes no time
         self._browser = None
-        self._standing.close()
+        self._stack.close()
 
     def sweep(self) -> Iterator[str]:
-        """End the browsers that dead processes left, and remove their files; return their folders.
+        """Kill orphaned browsers, remove their directories, and yield the paths.
 
-        Raises:
-            CannotObserve: one does not end; all others are removed.
-
+        Raises CannotObserve if a browser does not exit, after removing all the others.
         """
         failures: list[str] = []
         for left in process_locks.dead(KIND):
             try:
                 process_locks.remove(left)
             except NeverHappened as never:
-                failures.append(f"it does not end: {never.story.history[-1].value}")
+                failures.append(f"the browser did not exit: {never.story.history[-1].value}")
             else:
                 yield str(left)
         if failures:
-            raise CannotObserve("a browser of an earlier run removed", "this machine", "; ".join(failures))
+            raise CannotObserve("the cleanup of an earlier run's browser", "this machine", "; ".join(failures))

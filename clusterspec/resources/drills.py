@@ -1,7 +1,7 @@
-"""Restore drills: take a snapshot now, and restore it into a separate server.
+"""Restore tests for etcd and Vault: take a snapshot, and restore it into a separate server.
 
-Everything runs in the namespace of the platform's CronJob, which has the volume with the snapshots, and as Jobs, which
-remove themselves after a killed run.
+Everything runs in the namespace of the backup CronJob, which has the snapshot volume. The pods run as Jobs, so
+Kubernetes removes them even if the run is killed.
 """
 
 from __future__ import annotations
@@ -30,9 +30,9 @@ from clusterspec.resources.run import Run
 from clusterspec.resources.vault import VaultServers
 
 _LONGEST = 1200
-"""Seconds after which a Job of a drill is ended."""
+"""The activeDeadlineSeconds of a restore test Job."""
 _INITIALIZED = 90.0
-"""The timeout of Vault's initialization in seconds. It is not retried: only its first answer contains the keys."""
+"""The timeout of Vault's initialization in seconds. It is not retried: only its first response contains the keys."""
 _SCRATCH = "/scratch"
 _IDLE = ["/bin/sh", "-c", "while :; do sleep 3600; done"]
 _PEER = "http://127.0.0.1:12380"
@@ -47,10 +47,10 @@ _VAULT = """
 read -r BAO_TOKEN && export BAO_TOKEN VAULT_TOKEN="$BAO_TOKEN"
 exec "$(command -v bao || echo vault)" operator raft snapshot restore -force "$1"
 """
-"""OpenBao's program, or Vault's; each reads the variables with its own prefix."""
+"""Restores a snapshot with the `bao` or `vault` CLI. Each reads environment variables with its own prefix."""
 _PRODUCTS = ("BAO", "VAULT")
 _TOOL = {"ADDR": f"https://127.0.0.1:{vault.PORT}", "CACERT": "/vault/tls/ca.crt"}
-"""What that program needs in the server's container; vault-operator sets it in its side-car only."""
+"""Settings that the CLI needs in the server container. vault-operator sets them only in its sidecar."""
 _RECOVERY = {"secret_shares": None, "secret_threshold": None, "recovery_shares": 1, "recovery_threshold": 1}
 _UNSEALER, _AUTO = ["bank-vaults", "unseal"], "--auto"
 _SHAMIR = "shamir"
@@ -59,7 +59,7 @@ _SHAMIR = "shamir"
 class Drill(Named[str]):
     """Creates Jobs from the platform's CronJobs. Their snapshots are not removed."""
 
-    gone = "the API accepts the removal of the drills' Jobs"
+    gone = "the API accepts the deletion of the restore test Jobs"
     cron_job: str
 
     def __init__(self, target: Target, api: Api, namespace: str, run: Run) -> None:
@@ -74,12 +74,12 @@ class Drill(Named[str]):
         template = copy.deepcopy(spec["template"])
         template["metadata"] = {"labels": labels}
         template["spec"]["restartPolicy"] = "Never"
-        # A failed drill is not retried, even if the platform's own Job is.
+        # A failed restore test is not retried, even if the platform's own Job is.
         ends = {"activeDeadlineSeconds": _LONGEST, "ttlSecondsAfterFinished": 60}
         spec = {"backoffLimit": 0, **spec, **ends, "template": template}
         metadata = {"name": name, "namespace": self.namespace, "labels": labels}
         job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
-        objects.send(self._api, "POST", self._jobs, f"the drill {name}", job)
+        objects.send(self._api, "POST", self._jobs, f"the restore test Job {name}", job)
         return name
 
     def take(self) -> str:
@@ -100,21 +100,21 @@ class Drill(Named[str]):
 
     def _job(self) -> JsonObject:
         path = f"/apis/batch/v1/namespaces/{self.namespace}/cronjobs/{self.cron_job}"
-        found = self._api.get(f"the job {self.namespace}/{self.cron_job}", path) or {}
+        found = self._api.get(f"the CronJob {self.namespace}/{self.cron_job}", path) or {}
         if not found and self._target.inventory.backups is ASSUMED_BACKUPS:
             raise LeftOut("[backups]")
         return part(found, "spec", "jobTemplate", "spec")
 
     def _found(self) -> Iterator[str]:
-        for each in self._api.list("our own drills", self._jobs, labelSelector=objects.SELECTOR):
+        for each in self._api.list("the restore test Jobs", self._jobs, labelSelector=objects.SELECTOR):
             yield each["metadata"]["name"]
 
     def _take_away(self, name: str) -> None:
-        objects.delete(self._api, f"{self._jobs}/{name}", f"the removal of the drill {name}")
+        objects.delete(self._api, f"{self._jobs}/{name}", f"the removal of the restore test Job {name}")
 
 
 def idle(template: Mapping[str, Any]) -> JsonObject:
-    """Return this pod specification as an idle one, with a network of its own and an empty volume."""
+    """Return a copy of a pod spec that only sleeps, without host networking and with a scratch volume."""
     spec = copy.deepcopy(dict(template))
     spec.pop("hostNetwork", None)
     spec["terminationGracePeriodSeconds"] = 0
@@ -122,16 +122,17 @@ def idle(template: Mapping[str, Any]) -> JsonObject:
     for container in spec["containers"]:
         container["command"] = _IDLE
         container.pop("args", None)
-        # The restored server needs more than the program that takes snapshots.
+        # The restored server needs more resources than the snapshot tool.
         container.setdefault("resources", {}).pop("limits", None)
         container.setdefault("volumeMounts", []).append({"name": "scratch", "mountPath": _SCRATCH})
     return spec
 
 
 def alone(stateful_set: JsonObject, job: Mapping[str, Any], environment: Mapping[str, str]) -> JsonObject:
-    """Return the pod specification of a StatefulSet with empty volumes, a Job's snapshots and these variables.
+    """Return a standalone pod spec based on a StatefulSet's template.
 
-    Of its side-cars only the one remains that unseals the server.
+    The pod gets empty data volumes, the backup Job's snapshot volume and the given environment variables. Only the
+    sidecar that unseals the server is kept.
     """
     spec = copy.deepcopy(part(stateful_set, "spec", "template", "spec"))
     mount = next(
@@ -167,7 +168,7 @@ def _unseals(container: Mapping[str, Any]) -> bool:
 
 
 def _unsealing(container: Mapping[str, Any]) -> JsonObject:
-    """Return bank-vaults' side-car without --init and --raft, by which the server would join the platform's cluster."""
+    """Return the bank-vaults sidecar without --init and --raft, so that it does not join the live Vault cluster."""
     auto = [_AUTO] if _AUTO in container["command"] else []
     return {**container, "command": [*_UNSEALER, *auto]}
 
@@ -189,7 +190,7 @@ class EtcdDrill(Drill):
         return self.make({"template": {"spec": idle(part(self._job(), "template", "spec"))}})
 
     def restore(self, place: Vantage, snapshot: Snapshot) -> None:
-        """Restore a snapshot into an etcd with one member in that pod, and start it. Raises CannotObserve."""
+        """Restore a snapshot into a single-member etcd in the idle pod, and start it. Raises CannotObserve."""
         done = place.run(["/bin/sh", "-euc", _ETCD, "drill", snapshot.file], timeout=120.0)
         if done.returncode:
             raise NotRestored("a restored etcd", place.name, str(done))
@@ -212,18 +213,18 @@ class VaultDrill(Drill):
         return self.make({"template": {"spec": pod}})
 
     def client(self, job: str, *, anonymous: bool = False) -> VaultClient:
-        """Return the client of that server, at its own address with Vault's host name. Raises CannotObserve."""
+        """Return a client for the test server, using its pod IP and Vault's hostname. Raises CannotObserve."""
         address = part(self._pod(job), "status").get("podIP")
         if not address:
             why = f"{job} has no address yet"
-            raise CannotObserve("the server of the drill", self._servers.place.name, why)
+            raise CannotObserve("the restore test server", self._servers.place.name, why)
         return self._servers.client_at(address, anonymous=anonymous)
 
     def restore(self, job: str, place: Vantage, snapshot: Snapshot) -> None:
-        """Initialize that server, and replace its data by a snapshot. Raises CannotObserve."""
+        """Initialize the test server, and replace its data with a snapshot. Raises CannotObserve."""
         seal = _answer(self._servers.client(anonymous=True), place, lambda api: api.sys.read_seal_status())
         token = initialized(replace(self.client(job, anonymous=True), timeout=_INITIALIZED), place, seal)
-        retry_cleanup(lambda: self._leads(job), "the drill's server is active")
+        retry_cleanup(lambda: self._leads(job), "the restore test server is active")
         done = place.run(
             ["/bin/sh", "-c", _VAULT, "drill", snapshot.file],
             timeout=120.0,
@@ -233,7 +234,7 @@ class VaultDrill(Drill):
             raise NotRestored("a restored Vault", place.name, str(done))
 
     def _leads(self, job: str) -> None:
-        """Raise CannotObserve until the server is active: it answers earlier, but accepts no snapshot."""
+        """Raise CannotObserve unless the server is active. It responds before then, but rejects snapshots."""
         now = vault.member(self.client(job, anonymous=True), job)
         if not isinstance(now, vault.Member) or now.state is not vault.State.ACTIVE:
             raise CannotObserve("a new Vault", self._servers.place.name, str(now))
@@ -246,12 +247,12 @@ def initialized(client: VaultClient, place: Vantage, seal: JsonObject) -> Secret
     initialized with another number of keys (seen in Vault 1.14).
     """
     shamir = seal.get("type") == _SHAMIR
-    # Any other seal has its key outside of Vault, and gives away recovery keys only.
+    # Other seal types keep their key outside Vault and return only recovery keys.
     shares = {"secret_shares": seal["n"], "secret_threshold": seal["t"]} if shamir else _RECOVERY
     made = _answer(client, place, lambda api: api.sys.initialize(**shares))
-    token = Secret("the drill's root token", str(made["root_token"]))
+    token = Secret("the restore test's root token", str(made["root_token"]))
     keys = [*(made.get("keys_base64") or ()), *(made.get("recovery_keys_base64") or ())]
-    known = [Secret(f"the drill's key {number}", str(key)) for number, key in enumerate(keys)]
+    known = [Secret(f"the restore test's key {number}", str(key)) for number, key in enumerate(keys)]
     if shamir:
         _answer(client, place, lambda api: api.sys.submit_unseal_keys([key.reveal() for key in known]))
     return token

@@ -1,4 +1,4 @@
-"""A file in the Drive that a CronJob copies with rclone, seen from an idle pod with its settings and volume."""
+"""Tests an rclone backup of Google Drive, using an idle pod with the backup CronJob's settings and volume."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def source(cron_job: JsonObject) -> str:
 
 
 def find(api: Api) -> JsonObject | None:
-    """Return the CronJob that has "drive" in its name or its remote's. Raises CannotObserve."""
+    """Return the rclone CronJob whose name or remote contains "drive". Raises CannotObserve."""
     every = api.list("the CronJobs", "/apis/batch/v1/cronjobs")
     named = (
         one
@@ -51,7 +51,7 @@ def _folders(pod: JsonObject) -> list[str]:
 
 
 class DriveBackup(Drill):
-    """The file has the name of the idle pod's Job, and is removed with it, also from the backup."""
+    """Manages a test file, named after the idle pod's Job. Cleanup deletes it from the Drive and from the backup."""
 
     def __init__(self, target: Target, api: Api, cron_job: JsonObject, run: Run) -> None:
         super().__init__(target, api, cron_job["metadata"]["namespace"], run)
@@ -63,7 +63,7 @@ class DriveBackup(Drill):
         self._idle = ""
 
     def put(self, text: str) -> None:
-        """Put the file into the Drive. Raises CannotObserve."""
+        """Start the idle pod, and upload the test file to the Drive. Raises CannotObserve."""
         self._idle = self.make({"template": {"spec": idle(part(self._spec, "template", "spec"))}})
         eventually(
             lambda: self._in(self._idle, "echo"),
@@ -78,7 +78,7 @@ class DriveBackup(Drill):
         self._in(self._idle, "rclone", "deletefile", self._remote + self._idle)
 
     def take(self) -> str:
-        """Start the backup on the node that has its volume now; return the name of the Job."""
+        """Start the backup on the node where its volume is currently mounted; return the name of the Job."""
         pod = {
             **part(self._spec, "template", "spec"),
             "nodeName": part(self._pod(self._idle), "spec").get("nodeName"),
@@ -103,14 +103,14 @@ class DriveBackup(Drill):
 
     def _in(self, job: str, *argv: str, stdin: bytes | None = None) -> str:
         if (place := self.place(job)) is None:
-            raise CannotObserve("the Drive", self._api.vantage.name, f"the pod of {job} does not run")
+            raise CannotObserve("the Drive", self._api.vantage.name, f"the pod of {job} is not running")
         if (done := place.run(argv, stdin=stdin, timeout=_SECONDS)).returncode:
             raise CannotObserve("the Drive", place.name, str(done))
         return done.stdout
 
     def _take_away(self, name: str) -> None:
         if place := self.place(name):
-            # It fails if the scenario has deleted the file.
+            # The exit status is ignored, because the scenario may have deleted the file already.
             place.run(["rclone", "deletefile", "--retries=1", self._remote + name], timeout=_SECONDS)
             self._on_copies(name, "rm")
         super()._take_away(name)

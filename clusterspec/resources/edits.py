@@ -1,6 +1,6 @@
-"""An edit of an object that Flux applies: another value of the label by which it names its Kustomization.
+"""Simulates drift by changing the Kustomization name label on an object that Flux manages.
 
-The label has no effect on the object, and Flux restores it because Git has it.
+The label does not affect the object's behavior, and Flux restores it at the next reconciliation.
 """
 
 from __future__ import annotations
@@ -23,16 +23,16 @@ class OwnerEdits(Named[None]):
     def __init__(self, api: Api, run: Run) -> None:
         super().__init__(run)
         self._api = api
-        self._was: dict[str, str] = {}
+        self._original: dict[str, str] = {}
 
     def make(self, key: str) -> None:
-        """Edit one. key: as of `probes.gitops.flux.object_key`. Raises CannotObserve."""
-        self._was[key] = ownership.owner(self._api, key).rpartition("/")[2]
+        """Change the label on one object. `key` is a `probes.gitops.flux.object_key`. Raises CannotObserve."""
+        self._original[key] = ownership.owner(self._api, key).rpartition("/")[2]
         self._write(self._note(key), self.run.new_name())
 
     def _take_away(self, name: str) -> None:
-        if ownership.owner(self._api, name).rpartition("/")[2] != self._was[name]:
-            self._write(name, self._was[name])
+        if ownership.owner(self._api, name).rpartition("/")[2] != self._original[name]:
+            self._write(name, self._original[name])
 
     def _write(self, key: str, value: str) -> None:
         what, path = f"the label {OWNER} of {key}", ownership.place(self._api, key)

@@ -1,4 +1,4 @@
-"""A Deployment that Flux applies, stopped for a while."""
+"""Temporarily stops a Deployment that Flux manages."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ _MERGE = "application/merge-patch+json"
 
 @contextlib.contextmanager
 def stopped(api: Api, namespace: str, name: str, timeouts: Timeouts) -> Generator[None]:
-    """Have no pod of the Deployment for the time of the block. Raises CannotObserve, NeverHappened.
+    """Scale a Deployment to zero for the duration of the block. Raises CannotObserve or NeverHappened.
 
-    Flux starts it again, and so takes its replicas back: they must not count as changed by hand.
+    Flux scales it back up and so regains ownership of `replicas`, which would otherwise count as a manual edit.
     """
     path = f"/apis/apps/v1/namespaces/{namespace}/deployments/{name}"
     deployment = api.get(f"Deployment {namespace}/{name}", path) or {}

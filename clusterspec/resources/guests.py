@@ -1,4 +1,4 @@
-"""Programs that a scenario runs on another machine, each in a folder of its own. They also end without a removal."""
+"""Runs helper programs on another machine, each in its own directory. They time out even if never cleaned up."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ _FOLDERS = "/tmp"  # noqa: S108 - mkdir fails if the name exists
 _LONGEST = 1800
 _STARTS = Timeouts(within=60.0, every=1.0)
 _ENTER = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
-# Other users can traverse the folder, and a program may log a generated password.
+# The log is private because other users can traverse the directory and it may contain a generated password.
 _START = f'(umask 077; : >log); setsid timeout {_LONGEST} "$@" >log 2>&1 </dev/null & echo $! >pid'
-# By now the number may be that of another process.
+# Also check the working directory, because the PID may have been reused.
 _RUNS = '[ -f pid ] && [ "/proc/$(cat pid)/cwd" -ef . ]'
 _STOP = f'if {_RUNS}; then kill "$(cat pid)"; fi; while {_RUNS}; do sleep 0.1; done'
 
 
 @dataclass(frozen=True, slots=True)
 class Guest:
-    """The folder of one program. Every method raises CannotObserve."""
+    """One helper program and its working directory. Every method can raise CannotObserve."""
 
     machine: Vantage
     name: str
@@ -32,7 +32,7 @@ class Guest:
 
     @property
     def folder(self) -> str:
-        """Its path on the machine."""
+        """The path of the working directory on the machine."""
         return f"{_FOLDERS}/{self.name}"
 
     def write(self, path: str, content: bytes) -> None:
@@ -48,15 +48,15 @@ class Guest:
         self.shell(_START, self.program, *arguments)
 
     def stop(self) -> None:
-        """End the program, and wait for that."""
+        """Stop the program, and wait for it to exit."""
         self.shell(_STOP)
 
     def must_run(self) -> None:
-        """Raise with the end of its output if the program has ended."""
+        """Raise CannotObserve with the last lines of the log if the program has exited."""
         self.shell(f"{_RUNS} || {{ tail -n 3 log >&2; exit 1; }}")
 
     def wait(self, expected: str, attempt: Callable[[], object]) -> None:
-        """Repeat an attempt until it can observe the program."""
+        """Retry `attempt` until it succeeds while the program is running."""
         eventually(lambda: (self.must_run(), attempt()), bool, expected=expected, timeouts=_STARTS)
 
     def shell(self, script: str, *arguments: str, stdin: bytes | None = None) -> str:
@@ -68,16 +68,16 @@ class Guest:
 
 
 class Guests(Named[Guest]):
-    """Creates the folders on one machine."""
+    """Creates and removes the working directories of helper programs on one machine."""
 
-    gone = "the scenario's programs have ended"
+    gone = "the scenario's programs have exited"
 
     def __init__(self, machine: Vantage, run: Run) -> None:
         super().__init__(run)
         self.machine = machine
 
     def make(self, program: str) -> Guest:
-        """Create the folder for a program of PATH or ~/.local/bin. Raises CannotObserve if it is in neither."""
+        """Create a directory for a program in PATH or ~/.local/bin. Raises CannotObserve if it is not installed."""
         guest = Guest(self.machine, self._note(self.run.new_name()), program)
         if (done := self.machine.run(["mkdir", "-m", "711", guest.folder])).returncode:
             raise CannotObserve(program, self.machine.name, str(done))

@@ -1,7 +1,7 @@
-"""Images that a scenario pushes to the platform's registry (OCI Distribution Specification 1.1).
+"""Pushes test images to the platform's registry (OCI Distribution Specification 1.1).
 
-In Harbor each has a public project of its own, so that no node needs the administrator's password. In another registry
-each is a tag of one repository. All have the same layer, which a registry and a node therefore store once.
+In Harbor, each image gets its own public project so that nodes can pull it without credentials. In other registries,
+each image is a tag in a shared repository. All images share one layer, so it is stored only once.
 """
 
 from __future__ import annotations
@@ -33,9 +33,9 @@ from clusterspec.resources.run import PREFIX, Run
 PUSH_REFUSED = Rule(
     "PushRefused",
     summary="A registry or a Git server does not accept a push.",
-    remediation="See its log, and the size limit of its Ingress.",
-    failing="The Ingress answers a layer of 20 MB with 413.",
-    harmless="The registry refuses the credential, so nothing could be tried.",
+    remediation="Check the server's log and the request size limit of its Ingress.",
+    failing="The Ingress returns HTTP 413 for a 20 MB layer.",
+    harmless="The registry rejects the credential, so the push could not be tested.",
 )
 
 
@@ -53,12 +53,12 @@ _CURES: Mapping[int, str] = {
 
 
 def digest(content: bytes) -> str:
-    """Return the name of a blob or a manifest."""
+    """Return the OCI digest of a blob or manifest."""
     return f"sha256:{hashlib.sha256(content).hexdigest()}"
 
 
 def _layer(megabytes: int) -> bytes:
-    """Return a tar with one file of bytes that cannot be compressed, the same in every run."""
+    """Return a reproducible tar archive that contains one incompressible file."""
     content, packed = hashlib.shake_128(b"clusterspec").digest(megabytes * 1_000_000), io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w") as tar:
         file = tarfile.TarInfo("random")
@@ -72,14 +72,14 @@ def _described(kind: str, content: bytes) -> dict[str, object]:
 
 
 class Images(Named[str]):
-    """Pushes images that contain no program."""
+    """Pushes test images, which contain only random data."""
 
     gone = "the registry has removed the scenario's image"
 
     def __init__(
         self, run: Run, vantage: Vantage, origin: str, roots: Path | None, administrator: Callable[[], Access]
     ) -> None:
-        """origin: "https://HOST". administrator: of Harbor; only asked for if the registry is one."""
+        """`origin` is "https://HOST". `administrator` returns the admin credential, and is called only for Harbor."""
         super().__init__(run)
         self._vantage, self._origin, self._roots = vantage, origin, roots
         self._host, self._administrator = urlsplit(origin).netloc, administrator
@@ -92,11 +92,11 @@ class Images(Named[str]):
         return "auth_mode" in (parsed(about.body) or {})
 
     def make(self, megabytes: int, architecture: str) -> str:
-        """Push one; return its reference by digest. Raises Found if the registry refuses, or CannotObserve."""
+        """Push an image, and return its reference by digest. Raises Found if it is rejected, or CannotObserve."""
         harbor, name = self._is_harbor, self.run.new_name()
         repository, layer = f"{name if harbor else SHARED}/{IMAGE}", _layer(megabytes)
         blob, rootfs = gzip.compress(layer, 0, mtime=0), {"type": "layers", "diff_ids": [digest(layer)]}
-        # The label makes it an image that no node has.
+        # The label makes the image unique, so no node has it cached.
         about = {"architecture": architecture, "os": "linux", "config": {"Labels": {"run": name}}}
         config = json.dumps({**about, "rootfs": rootfs}).encode()
         parts = {
@@ -108,7 +108,7 @@ class Images(Named[str]):
             project = json.dumps({"project_name": self._note(name), "metadata": {"public": "true"}})
             self._push("POST", f"{_HARBOR}/projects", project.encode(), "application/json")
         for content in (blob, config):
-            # Only its path, so that the password goes to no other host.
+            # Use only the path of the upload location, so that the password is never sent to another host.
             place = urlsplit(
                 self._push("POST", f"/v2/{repository}/blobs/uploads/").headers.get("location", "")
             )
@@ -128,7 +128,7 @@ class Images(Named[str]):
         said, status = f"{method} {path.partition('?')[0]}: {reply}", getattr(reply, "status", 0)
         if status == HTTPStatus.UNAUTHORIZED:
             raise Denied(f"a push to {self._host}", self._vantage.name, said)
-        cure = _CURES.get(status, "see the registry's log, and the size limit of its Ingress")
+        cure = _CURES.get(status, "check the registry's log and the request size limit of its Ingress")
         raise Found([Finding.of(PUSH_REFUSED, Ref("Registry", "", self._host), said, remediation=cure)])
 
     def _found(self) -> Iterable[str]:

@@ -1,4 +1,4 @@
-"""A scenario's own secrets in Vault, below ``clusterspec/`` of the platform's engine."""
+"""Creates temporary Vault secrets under ``clusterspec/`` in the platform's KV engine."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _OTHER_VERSION = "check-and-set parameter did not match"
 
 
 class ScratchKv:
-    """Secrets below one path: ``path(name)`` in the engine ``mount``. made: the folders that need a removal."""
+    """Writes secrets into one temporary Vault folder. `made` is the shared list of folders to clean up."""
 
     def __init__(self, servers: VaultServers, folder: str, made: list[str]) -> None:
         self._servers, self._folder, self._made, self.mount = servers, folder, made, servers.engine
@@ -30,12 +30,12 @@ class ScratchKv:
     def write(self, name: str, **values: str) -> int | NetworkFailure:
         """Write a new version of a secret; return its number."""
         if first := self._folder not in self._made:
-            self._made.append(self._folder)  # a write without an answer may have arrived
+            self._made.append(self._folder)  # a write may succeed even if its response is lost
         reply = self._written(name, values)
         if first and isinstance(reply, VaultRefused):
-            self._made.remove(self._folder)  # a sealed Vault would refuse its removal for the whole timeouts
+            self._made.remove(self._folder)  # with a sealed Vault, cleanup would retry until it times out
         if isinstance(reply, TimedOut):
-            # On a busy machine one answer may be late. Check-and-set keeps the second write from adding a version.
+            # A busy machine may respond late. Check-and-set prevents the retry from adding a second version.
             known = self._versions.get(name, 0)
             reply = self._written(name, values, known)
             if isinstance(reply, VaultRefused) and _OTHER_VERSION in reply.reason:
@@ -45,7 +45,7 @@ class ScratchKv:
         return reply
 
     def _written(self, name: str, values: dict[str, str], after: int | None = None) -> int | NetworkFailure:
-        """after: Vault writes only if this is the present version."""
+        """Write a secret. If `after` is set, Vault writes only if that is the current version."""
         reply = _ask(self._servers, "create_or_update_secret", self.path(name), values, after)
         return reply if isinstance(reply, NetworkFailure) else int(reply["data"]["version"])
 

@@ -1,4 +1,4 @@
-"""A Lease in the cluster that each process of a run renews, so that runs on other machines know that it lives."""
+"""Each process of a run renews a Kubernetes Lease, so that runs on other machines can tell that it is active."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from clusterspec.resources import objects
 from clusterspec.resources.run import OLD, PREFIX, Run
 
 EVERY, LASTS = 60.0, 600
-"""Seconds between two renewals, and after which a Lease that is not renewed has expired."""
+"""The renewal interval and the duration of the Lease, in seconds."""
 _PATH = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 _WHAT = "the Leases of runs"
 RIGHTS = tuple(
     Right(verb, "leases.coordination.k8s.io", "default") for verb in ("create", "delete", "list", "patch")
 )
-"""What creating anything needs, because the run then has a Lease."""
+"""RBAC permissions needed by any run that creates resources, because such a run holds a Lease."""
 
 
 class RunLease:
@@ -34,13 +34,13 @@ class RunLease:
         self._thread: threading.Thread | None = None
 
     def begin(self) -> None:
-        """Start to renew it, once."""
+        """Start renewing the Lease in a background thread. Later calls have no effect."""
         if self._thread is None:
             self._thread = threading.Thread(target=self._renew, daemon=True, name="Lease of the run")
             self._thread.start()
 
     def end(self) -> None:
-        """Remove it, if it was begun. Raises CannotObserve."""
+        """Stop renewing the Lease and delete it, if it was started. Raises CannotObserve."""
         if self._thread is not None:
             self._ended.set()
             self._thread.join()
@@ -66,7 +66,7 @@ class RunLease:
 
     def _renew(self) -> None:
         while not self._ended.is_set():
-            # A scenario may have made the API unavailable, or removed the target: the next renewal is in time.
+            # A scenario may have taken down the API or removed the target. The Lease outlasts a missed renewal.
             with contextlib.suppress(Exception):
                 self._write()
             self._ended.wait(EVERY)
@@ -83,6 +83,6 @@ class RunLease:
 
 
 def _age(lease: JsonObject) -> float:
-    """Return the seconds since its last renewal."""
+    """Return the number of seconds since the Lease was last renewed."""
     renewed = datetime.fromisoformat(part(lease, "spec")["renewTime"])
     return (datetime.now(UTC) - renewed) / timedelta(seconds=1)

@@ -1,4 +1,4 @@
-"""A scenario's own namespace, and the objects in it.
+"""Creates temporary namespaces for scenarios, and applies objects in them.
 
 Every object has the labels ``app.kubernetes.io/managed-by: clusterspec`` and the run's ID.
 """
@@ -28,20 +28,20 @@ _NAMESPACES = "/api/v1/namespaces"
 
 @dataclass
 class Scratch:
-    """One namespace, and the objects in it."""
+    """A scenario's temporary namespace and the objects applied in it."""
 
     _api: Api
     namespace: str
     _labels: Mapping[str, str]
     _templates: jinja2.Environment
     _progress: Progress = SILENT
-    _plurals: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
-    _made: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
+    _collection_paths: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
+    _applied_paths: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
     _marks: dict[str, str] = field(default_factory=dict[str, str])
 
     @property
     def host_label(self) -> str:
-        """The last label of its Ingresses' host names below the domain: short and unique."""
+        """A short, unique DNS label for this namespace's Ingress hosts, directly below the cluster's domain."""
         return host_label(self.namespace)
 
     def apply(self, manifest: str, **values: object) -> None:
@@ -55,7 +55,7 @@ class Scratch:
             self.create(document)
 
     def apply_in(self, namespace: str, manifest: str, **values: object) -> None:
-        """The same in another namespace. This one owns the objects, so Kubernetes deletes them with it."""
+        """Apply a template in another namespace. The objects are owned by this namespace and deleted with it."""
         for document in self._rendered(manifest, values):
             self.create_in(namespace, document)
 
@@ -72,7 +72,10 @@ class Scratch:
         self._create(document, namespace)
 
     def mark(self, labels: Mapping[str, str], annotations: Mapping[str, str]) -> None:
-        """Add these to the namespace; `discard_volumes` gives its volumes the labels too. Raises CannotObserve."""
+        """Label and annotate the namespace.
+
+        `discard_volumes` copies the labels to its volumes. Raises CannotObserve.
+        """
         what, kind = f"marking the namespace {self.namespace}", "application/merge-patch+json"
         patch = {"metadata": {"labels": dict(labels), "annotations": dict(annotations)}}
         reply = objects.answer(self._api, "PATCH", f"{_NAMESPACES}/{self.namespace}", what, patch, kind)
@@ -80,14 +83,17 @@ class Scratch:
         self._marks |= labels
 
     def discard_volumes(self) -> None:
-        """Let the volumes of its claims be deleted with them, whatever their class says. Raises CannotObserve."""
+        """Set the reclaim policy of this namespace's PersistentVolumes to Delete. Raises CannotObserve."""
         volumes.discard(self._api, lambda namespace: namespace == self.namespace, self._marks)
 
     def _rendered(self, manifest: str, values: Mapping[str, object]) -> Iterator[dict[str, Any]]:
         return filter(None, yaml.safe_load_all(self._templates.get_template(manifest).render(values)))
 
     def create(self, document: dict[str, Any]) -> None:
-        """Create or change one object; retry while the API is unavailable. Raises as ``apply``."""
+        """Create or update one object, retrying while the API is unavailable.
+
+        Raises CannotObserve if it is rejected.
+        """
         self._create(document, self.namespace)
 
     def _create(self, document: dict[str, Any], namespace: str) -> None:
@@ -97,40 +103,40 @@ class Scratch:
         collection = self._collection(document["apiVersion"], kind)
         path = f"{collection.replace(f'/{self.namespace}/', f'/{namespace}/')}/{name}"
         query = f"?fieldManager={objects.MANAGER}&force=true"
-        self._made[kind.lower(), name] = path
+        self._applied_paths[kind.lower(), name] = path
         what, content = f"applying {kind} {name}", "application/apply-patch+yaml"
 
         def ask() -> BaseHTTPResponse:
             return objects.answer(self._api, "PATCH", path + query, what, document, content)
 
-        expected = f"the API answers to {what}"
+        expected = f"the API responds to {what}"
         reply = eventually(ask, lambda _: True, expected=expected, timeouts=TAKEN, progress=self._progress)
         objects.must_be_taken(self._api, reply, what)
 
     def delete(self, kind: str, name: str) -> None:
-        """Delete an object that was applied, by its kind in any case. A missing one is ignored."""
-        path = self._made.get((kind.lower(), name))
+        """Delete a previously applied object, ignoring a missing one. `kind` is case-insensitive."""
+        path = self._applied_paths.get((kind.lower(), name))
         if path is None:
-            made = ", ".join(f"{kind} {name}" for kind, name in self._made)
+            made = ", ".join(f"{kind} {name}" for kind, name in self._applied_paths)
             raise LookupError(f"no {kind} {name} was applied here; there are: {made}")
         objects.delete(self._api, path, f"removing {kind} {name}")
 
     def _collection(self, version: str, kind: str) -> str:
         """Return the path of a kind's collection, from the API's discovery."""
         base = f"/apis/{version}" if "/" in version else f"/api/{version}"
-        if (version, kind) not in self._plurals:
+        if (version, kind) not in self._collection_paths:
             found = self._api.get(f"the kinds of {version}", base) or {}
             for each in found.get("resources", []):
                 if "/" not in each["name"]:
                     place = f"/namespaces/{self.namespace}" if each["namespaced"] else ""
-                    self._plurals[version, each["kind"]] = f"{base}{place}/{each['name']}"
-        if (version, kind) not in self._plurals:
-            raise CannotObserve(f"a {kind}", self._api.vantage.name, f"the API does not know it in {version}")
-        return self._plurals[version, kind]
+                    self._collection_paths[version, each["kind"]] = f"{base}{place}/{each['name']}"
+        if (version, kind) not in self._collection_paths:
+            raise CannotObserve(f"a {kind}", self._api.vantage.name, f"the API does not serve this kind in {version}")
+        return self._collection_paths[version, kind]
 
 
 class Namespaces(Named[Scratch]):
-    """Creates namespaces. A removal ends when the API accepts it, before the namespace is deleted."""
+    """Creates namespaces. Cleanup returns once the API accepts the deletion, without waiting for it to finish."""
 
     gone = "the API accepts the removal of the scenarios' namespaces"
 
@@ -142,7 +148,7 @@ class Namespaces(Named[Scratch]):
         progress: Progress = SILENT,
         settles: Timeouts | None = None,
     ) -> None:
-        """templates: folder of the manifests for ``Scratch.apply``. settles: until a namespace accepts pods."""
+        """`templates` is the manifest directory. `settles` limits the wait for a new namespace to accept pods."""
         super().__init__(run)
         self._api, self._progress, self._settles = api, progress, settles
         self._templates = jinja2.Environment(
@@ -154,7 +160,7 @@ class Namespaces(Named[Scratch]):
         )
 
     def make(self) -> Scratch:
-        """Create one, and wait for its default service account, without which the API refuses pods.
+        """Create a namespace, and wait for its default ServiceAccount, without which the API refuses pods.
 
         Raises:
             CannotObserve: the namespace or the service account was not created.
@@ -175,9 +181,9 @@ class Namespaces(Named[Scratch]):
         return made
 
     def being_removed(self) -> list[str]:
-        """Return this run's namespaces whose removal has not ended, and their volumes. Raises CannotObserve.
+        """Return this run's namespaces and volumes that are still being deleted. Raises CannotObserve.
 
-        Those of other runs are left out: they may be stuck for good.
+        Other runs' namespaces are ignored, because they may be stuck permanently.
         """
         every = self._api.list("the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR)
         ending = [each["metadata"]["name"] for each in every if each["metadata"].get("deletionTimestamp")]

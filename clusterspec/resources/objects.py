@@ -1,4 +1,4 @@
-"""Create and delete objects by the cluster's API, with labels that identify them."""
+"""Creates and deletes Kubernetes objects, with labels that identify the run that owns them."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.resources.run import Run
 MANAGER = "clusterspec"
 _OURS = "app.kubernetes.io/managed-by"
 SELECTOR = f"{_OURS}={MANAGER},{RUN}"
-"""Selects the suite's objects, by the run's label too: the platform itself may have the same manager."""
+"""Selects the objects that clusterspec created. The run label is needed because the platform may share the manager."""
 JSON = "application/json"
 _ABSENT = 404
 _DENIALS = (401, 403)
@@ -24,7 +24,7 @@ _NOT_NOW = range(500, 600)
 
 
 class Denied(CannotObserve):
-    """The operator may not do this, so a repetition would fail too."""
+    """The request was denied for lack of permission, so retrying will not help."""
 
 
 def labels(run: Run) -> dict[str, str]:
@@ -35,7 +35,7 @@ def labels(run: Run) -> dict[str, str]:
 def answer(
     api: Api, method: str, path: str, what: str, body: Mapping[str, Any] | None, content: str = JSON
 ) -> BaseHTTPResponse:
-    """Return the API's response. Raises CannotObserve for an error that a retry may solve."""
+    """Send a request, and return the response. Raises CannotObserve for a network failure or a server error."""
     reply = api.request(method, path, what=what, body=body, kind=content)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(what, api.vantage.name, str(reply))
@@ -45,14 +45,14 @@ def answer(
 
 
 def must_be_taken(api: Api, reply: BaseHTTPResponse, what: str, *fine: int) -> None:
-    """Check that the response is a success or one of the statuses in ``fine``. Raises CannotObserve or ``Denied``."""
+    """Raise CannotObserve or ``Denied`` unless the response is a success or has one of the allowed statuses."""
     if reply.status not in {*_OK, *fine}:
         kind = Denied if reply.status in _DENIALS else CannotObserve
         raise kind(what, api.vantage.name, refusal(reply))
 
 
 def send(api: Api, method: str, path: str, what: str, body: Mapping[str, Any], *fine: int) -> None:
-    """Send a request that must succeed or return one of the statuses in ``fine``. Raises CannotObserve."""
+    """Send a request that must succeed or return one of the allowed statuses. Raises CannotObserve."""
     must_be_taken(api, answer(api, method, path, what, body), what, *fine)
 
 

@@ -1,7 +1,7 @@
-"""A change of one of the platform's passwords in Vault.
+"""Temporarily changes one of the platform's passwords in Vault.
 
-The former password stays beside the new one, which has the name of the run in it. So the next run can change back
-what a killed one has left, and leaves a password alone that somebody else has set since.
+The old password is stored next to the new one, and the new one embeds the run's name. The next run can therefore
+revert a killed run's change without overwriting a password that someone else has set since.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _MERGE = "application/merge-patch+json"
 
 @dataclass(frozen=True, slots=True)
 class Stored:
-    """Where Vault has a password. namespace, name: of the ExternalSecret that copies it."""
+    """The location of a password in Vault. `namespace` and `name` identify the ExternalSecret that syncs it."""
 
     mount: str
     path: str
@@ -40,14 +40,14 @@ class Stored:
 
 
 def _name_in(password: str) -> str:
-    """The last part but one. In what an earlier release has left, that is the first."""
+    """Return the run name, which is the second-to-last part. This also fits earlier releases, which put it first."""
     return password.rpartition("_")[0].rpartition("_")[2]
 
 
 class PasswordChange(Named[Secret]):
-    """Changes a password, and changes it back. Its ExternalSecret does not wait for the next refresh."""
+    """Changes a password and later reverts it, triggering an immediate ExternalSecret refresh each time."""
 
-    gone = "Vault has the former password again"
+    gone = "the original password is restored in Vault"
 
     def __init__(self, servers: VaultServers, stored: Stored, run: Run) -> None:
         super().__init__(run)
@@ -61,10 +61,10 @@ class PasswordChange(Named[Secret]):
         """Write a new password, and return it. Raises CannotObserve."""
         values, version = self._read()
         if self._former in values:
-            why = f"it has the key {self._former} of another run; if that has ended, remove the key"
+            why = f"the secret has the key {self._former} from another run; remove the key if that run has finished"
             raise CannotObserve(f"a change of {self.stored}", self._servers.place.name, why)
         name = self._note(self.run.new_name())
-        # Both ends of a secret are redacted wherever they appear, and the run's objects have names like this one.
+        # Put the name in the middle: both ends of a secret are redacted everywhere, which would hide object names.
         value = "_".join((secrets.token_hex(12), name, secrets.token_hex(12)))
         new, key = Secret(str(self.stored), value), self.stored.property
         self._write({**values, self._former: values[key], key: new.reveal()}, version)
@@ -85,7 +85,7 @@ class PasswordChange(Named[Secret]):
     def _read(self) -> tuple[dict[str, Any], int]:
         found = self._ask("read_secret_version", raise_on_deleted_version=True)["data"]
         if not isinstance(found["data"].get(self.stored.property), str):
-            raise CannotObserve(str(self.stored), self._servers.place.name, "Vault has no such text")
+            raise CannotObserve(str(self.stored), self._servers.place.name, "the Vault secret has no string value under this key")
         for key in {self.stored.property, self._former} & found["data"].keys():
             sent.announce(str(self.stored), found["data"][key])
         return found["data"], int(found["metadata"]["version"])

@@ -1,4 +1,4 @@
-"""Users that a scenario creates at the identity provider, and the accounts that they get by signing in."""
+"""Creates test users at the identity provider, and removes them along with their application accounts."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from clusterspec.resources.run import PREFIX, Run
 T = TypeVar("T")
 CREDENTIAL = "identity-admin"
 _TRIES = 3
-"""Attempts at a change whose connection is closed. It prepares a scenario; an observation is never repeated so."""
+"""Maximum attempts after a connection reset. Only setup requests are retried this way, never observations."""
 
 
 class People(Named[Person]):
@@ -38,11 +38,11 @@ class People(Named[Person]):
         run: Run,
         say: Callable[[str], None],
     ) -> None:
-        """allowed: the group that may sign in, if any. say: receives each repeated request and remaining account."""
+        """`allowed` is the group that may sign in, if any. `say` logs retries and accounts that were not removed."""
         super().__init__(run)
         self._provider, self._vantage, self._allowed = provider, vantage, allowed
         self._accounts, self._say = accounts, say
-        self._answers = True
+        self._is_responding = True
 
     def make(
         self,
@@ -52,9 +52,9 @@ class People(Named[Person]):
         username: str = "",
         password_of: Callable[[str], str] = lambda _name: secrets.token_urlsafe(18),
     ) -> Person:
-        """Create a user in these groups and, unless outside, in the group that may sign in.
+        """Create a user in these groups and, unless `outside` is set, in the group that may sign in.
 
-        username: one that this run has had at an earlier provider; by default a new one.
+        username: a name that this run used at an earlier identity provider; by default a new name is generated.
         password_of: returns the password for the user's name.
         """
         into = groups if outside or self._allowed is None else (self._allowed, *groups)
@@ -69,16 +69,16 @@ class People(Named[Person]):
         return self._do("a new user", create)
 
     def adopt(self, username: str, password: str) -> Person:
-        """Return a user of this run that a restore brings back; it is removed with the others."""
+        """Track a test user for cleanup without creating it, such as a user that a restore brings back."""
         secret = Secret(f"the password of {username}", password)
         return Person(self._note(username), f"{username}@{MAIL}", "Ada", "Example", secret)
 
     def subject(self, person: Person) -> str:
-        """Return the claim `sub` of a user. Only Keycloak's API tells it."""
+        """Return a user's OIDC `sub` claim. This is supported only for Keycloak."""
         return self._subject(person.username)
 
     def subject_of(self, username: str) -> str | None:
-        """Likewise by the name; None if there is no such user."""
+        """Return the OIDC `sub` claim for a username, or None if the user does not exist."""
         known = self._do(f"the user {username}", lambda: self._provider.people(username))
         return self._subject(username) if username in known else None
 
@@ -101,13 +101,13 @@ class People(Named[Person]):
         self._do(f"{person.username} disabled", lambda: self._provider.enable(person.username, enabled=False))
 
     def _begin(self, names: list[str]) -> None:
-        """Remove the users' accounts: one that an application keeps is no failure of the scenario."""
+        """Remove the users' application accounts. Failures are logged and do not fail the scenario."""
         for failure in self._accounts.remove(names):
             self._say(f"left for the next run: {failure}")
 
     def _timeouts(self) -> Timeouts:
-        """One attempt only if the identity provider failed the last request too."""
-        return REMOVED if self._answers else Timeouts(within=0.0)
+        """Return the cleanup timeouts. Cleanup is not retried if the identity provider failed the last request."""
+        return REMOVED if self._is_responding else Timeouts(within=0.0)
 
     def _found(self) -> tuple[str, ...]:
         return self._ask("the users of this run", lambda: self._provider.people(PREFIX))
@@ -116,9 +116,9 @@ class People(Named[Person]):
         self._ask(f"{name} removed", lambda: self._provider.remove_person(name))
 
     def _do(self, what: str, work: Callable[[], T]) -> T:
-        self._answers = False
+        self._is_responding = False
         done = self._ask(what, work)
-        self._answers = True
+        self._is_responding = True
         return done
 
     def _ask(self, what: str, work: Callable[[], T], tries: int = _TRIES) -> T:
@@ -138,7 +138,7 @@ def people(
     run: Run,
     say: Callable[[str], None],
 ) -> People:
-    """Return what creates users at the inventory's identity provider, by its public name.
+    """Return a user factory for the inventory's identity provider, reached at its public hostname.
 
     credential: returns the file of a credential by its name. say: see `People`.
     Raises ValueError: the inventory has no [identity].

@@ -18,7 +18,7 @@ from clusterspec.resources import objects
 from clusterspec.resources.namespaces import Scratch
 
 READY = "pod_ready"
-"""The name in `[timeouts]` for a pod that becomes ready."""
+"""The `[timeouts]` key for waiting until a pod is ready."""
 _DEFAULT = Timeouts(within=60.0)
 _IDLE = "idle"
 
@@ -64,7 +64,10 @@ class IdlePods:
 
 
 def _idle(on: str, image: str) -> dict[str, Any]:
-    """An idle pod with a nodeSelector for this node, so that the scheduler places it like any other."""
+    """Return an idle pod's manifest.
+
+    It uses a nodeSelector so that it goes through the scheduler like any other pod.
+    """
     container = {
         "name": _IDLE,
         "image": image,

@@ -17,26 +17,26 @@ _ROUTER = "gateway"
 
 
 class RestoringPower(Named[None]):
-    """The power of machines. After an outage it switches them on, and waits until their status is current.
+    """Powers machines off. Cleanup powers them on and waits until their status in the API is up to date.
 
-    Otherwise the next scenario would see dead pods with the condition Ready.
+    Without that wait, the next scenario would see dead pods that are still reported as Ready.
     """
 
     gone = "the API has no status from before the power cut"
 
     def __init__(self, power: Power, api: Api, timeouts: Timeouts, run: Run) -> None:
-        """timeouts: how long a machine may take until its status is current."""
+        """`timeouts` limits the wait for a machine's status to be updated after it is powered on."""
         super().__init__(run)
-        self._power, self._api, self._within = power, api, timeouts
-        self._cut: dict[str, datetime] = {}
+        self._power, self._api, self._recovery_timeouts = power, api, timeouts
+        self._powered_off_at: dict[str, datetime] = {}
 
     def make(self, node: str) -> None:
         """Cut the power of a host."""
         if node not in self.made:
             self._note(node)
-        self._cut[node] = datetime.now(UTC)
+        self._powered_off_at[node] = datetime.now(UTC)
         self._power.off(node)
-        self._cut[node] = datetime.now(UTC)
+        self._powered_off_at[node] = datetime.now(UTC)
 
     off = make
 
@@ -49,8 +49,8 @@ class RestoringPower(Named[None]):
         return self._power.is_on(node)
 
     def outdated(self) -> tuple[str, ...]:
-        """Return the outdated status of the hosts that were switched off. Raises ``CannotObserve``."""
-        return tuple(each for node in self._cut for each in self._stale(node))
+        """Return the stale status entries of the hosts that were powered off. Raises ``CannotObserve``."""
+        return tuple(each for node in self._powered_off_at for each in self._stale(node))
 
     def _begin(self, names: list[str]) -> None:
         for node in names:
@@ -61,10 +61,10 @@ class RestoringPower(Named[None]):
             raise CannotObserve("the status after a power cut", self._api.vantage.name, ", ".join(stale))
 
     def _timeouts(self) -> Timeouts:
-        return self._within
+        return self._recovery_timeouts
 
     def _stale(self, node: str) -> tuple[str, ...]:
-        return stale_status.of(self._api, node, self._cut[node])
+        return stale_status.of(self._api, node, self._powered_off_at[node])
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,9 +74,9 @@ class Router:
     power: Power
 
     def off(self) -> None:
-        """Cut its power."""
+        """Power the router off."""
         self.power.off(_ROUTER)
 
     def on(self) -> None:
-        """Restore its power."""
+        """Power the router on."""
         self.power.on(_ROUTER)

@@ -1,11 +1,11 @@
-"""Folders that each belong to one running process, so that a later run finds what a killed one left.
+"""Per-process temporary directories with lock files, so that a later run can clean up after a killed process.
 
 ::
 
     <temporary folder>/clusterspec-<kind>-<uid>/<nonce of the run>-<pid>/alive    locked as long as the process lives
 
 The kernel releases the lock when the process ends, also after SIGKILL. Another run removes a folder whose lock is free,
-with all that belongs to it. A folder is created under a hidden name, and renamed once it is locked.
+and kills its processes. A folder is created under a hidden name, and renamed once it is locked.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ ALIVE = "alive"
 _UNSEEN = "."
 _PROC = Path("/proc")
 _PS = ("ps", "xeww", "-o", "pid=", "-o", "command=")
-"""This user's processes with their environments, where there is no /proc."""
+"""Command that lists this user's processes with their environments, on systems without /proc."""
 
 
 def place(kind: str) -> Path:
@@ -35,7 +35,7 @@ def place(kind: str) -> Path:
 
 
 def _own(parent: Path) -> bool:
-    """Whether it is a folder of this user: anyone can take a name in the temporary folder first."""
+    """Return whether this user owns the directory. Another user could have created it first in the shared location."""
     try:
         found = parent.lstat()
     except FileNotFoundError:
@@ -59,7 +59,7 @@ def folder(kind: str, nonce: str) -> Generator[Path]:
     unseen = Path(tempfile.mkdtemp(prefix=f"{_UNSEEN}{name}-", dir=place(kind)))
     with (unseen / ALIVE).open("w") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
-        shutil.rmtree(mine, ignore_errors=True)  # the rest of an earlier one that could not be removed
+        shutil.rmtree(mine, ignore_errors=True)  # left over from an earlier failed cleanup
         unseen.rename(mine)
         try:
             yield mine
@@ -68,7 +68,7 @@ def folder(kind: str, nonce: str) -> Generator[Path]:
 
 
 def dead(kind: str) -> tuple[Path, ...]:
-    """Return the folders whose processes have ended."""
+    """Return the directories whose owning processes have exited."""
     if not _own(place(kind)):
         return ()
     found = (each for each in sorted(place(kind).glob("*-*")) if not each.name.startswith(_UNSEEN))

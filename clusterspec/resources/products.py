@@ -1,4 +1,4 @@
-"""The products of a target as their administrators read them: their settings, and what ends in them."""
+"""Reads the settings and credential expiry dates of a cluster's products, using administrator credentials."""
 
 from __future__ import annotations
 
@@ -40,10 +40,13 @@ VAULT, IDENTITY, APPLICATION, ZONE, RBAC = SOURCES = (
 
 
 class Products:
-    """Methods raise ``LeftOut`` if the inventory lacks the product or its credential, and ``CannotObserve``."""
+    """Administrator access to Vault, the identity provider, the applications, the DNS zone and RBAC.
+
+    Methods raise ``LeftOut`` if the inventory lacks the product or its credential, and ``CannotObserve`` on failure.
+    """
 
     def __init__(self, target: Target, api: Api, stack: ExitStack) -> None:
-        """stack: closes connections, and the files of credentials."""
+        """`stack` closes the connections and temporary credential files that this object opens."""
         self._target, self._api, self._stack = target, api, stack
         self._inventory = Planned.of(target.inventory)
         self._credential: Callable[[str], Path] = partial(
@@ -76,8 +79,8 @@ class Products:
             return of_the_platform(read())
 
     def ends(self, source: str) -> list[Expiry]:
-        """Return what ends in Vault, in the identity provider, or in the applications."""
-        with self._observing(f"what ends in {source}"):
+        """Return the expiry dates of the credentials in Vault, the identity provider or the applications."""
+        with self._observing(f"the expiry dates in {source}"):
             if source == VAULT:
                 return list(credentials.in_vault(self.vault()))
             if source == APPLICATION:
@@ -94,7 +97,7 @@ class Products:
             return list(providers.ends_in_authentik(provider.listed))
 
     def enrollments(self) -> list[str]:
-        """Return the slugs of authentik's flows for enrollment; none without its administrator's token."""
+        """Return the slugs of authentik's enrollment flows, or an empty list without an administrator token."""
         if people.CREDENTIAL not in self._inventory.credentials:
             return []
         with self._observing("the flows of the identity provider"):
@@ -110,7 +113,7 @@ class Products:
         )
 
     def password_at_provider(self, account: str) -> str:
-        """As `password_of`, at the identity provider."""
+        """Return the inventory's password for an identity provider account, or "" if it is unavailable."""
         return self._held(people.CREDENTIAL) if account == self._inventory.identity.administrator else ""
 
     def _held(self, name: str) -> str:
@@ -118,7 +121,7 @@ class Products:
         if name not in inventory.credentials:
             return ""
         try:
-            # A scenario can do without it, so the right to read it is not among those that it needs.
+            # The credential is optional, so reading it is not recorded as a permission that the scenario needs.
             file = credential_files.file(inventory, self._api.unrecorded(), name, self._stack)
         except CannotObserve:
             return ""

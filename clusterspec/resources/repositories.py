@@ -1,6 +1,6 @@
-"""A user's repository in Gitea, and `git` as that user runs it.
+"""Creates a test user's repository in Gitea, and runs `git` as that user.
 
-What a killed run leaves belongs to its user, and is removed with that account (`resources.people`).
+Repositories left by a killed run are removed together with the user's account (`resources.people`).
 """
 
 from __future__ import annotations
@@ -31,30 +31,30 @@ from clusterspec.resources.run import Run
 CLONE_FAILED = Rule(
     "CloneFailed",
     summary="A repository that was just pushed cannot be cloned.",
-    remediation="See Gitea's log, and the size limit of its Ingress.",
-    failing="The proxy ends the transfer early.",
-    harmless="The clone is slow, but whole.",
+    remediation="Check Gitea's log and the size limit of its Ingress.",
+    failing="The proxy interrupts the transfer.",
+    harmless="The clone is slow, but completes.",
 )
 REPOSITORY_REFUSED = Rule(
     "RepositoryRefused",
     summary="Gitea does not let a user create a repository.",
-    remediation="allow users to create repositories (`MAX_CREATION_LIMIT`), and check Gitea's volume",
+    remediation="Allow users to create repositories (`MAX_CREATION_LIMIT`), and check Gitea's volume.",
     failing="`MAX_CREATION_LIMIT` is 0.",
     harmless="Gitea makes every new repository private.",
 )
 TOKEN_REFUSED = Rule(
     "TokenRefused",
-    summary="Gitea does not give a user an access token.",
-    remediation="see Gitea's log",
-    failing="The form for a new token answers with an error.",
-    harmless="The form has a field against forgery, which is sent back.",
+    summary="Gitea does not let a user create an access token.",
+    remediation="Check Gitea's log.",
+    failing="The form for creating a token returns an error.",
+    harmless="The form requires a CSRF token, which the check submits.",
 )
 
 
 _GITEA = Ref("Application", "", "gitea")
 _TOKENS = "/user/settings/applications"
 _SCOPES = {"scope-repository": "write:repository", "scope-user": "write:user"}
-"""The fields of that page since Gitea 1.24."""
+"""The scope fields of the access token form, since Gitea 1.24."""
 _SECONDS, _TRANSFER = 30.0, 600.0
 _SETTINGS = (
     *("user.name=clusterspec", "user.email=clusterspec@localhost"),
@@ -69,7 +69,11 @@ _TOO_LARGE = "raise `nginx.ingress.kubernetes.io/proxy-body-size` of Gitea's Ing
 
 @dataclass(frozen=True, slots=True)
 class Repository:
-    """One repository. Its methods raise Found. folder: for the checkouts. roots: None for this machine's."""
+    """A Git client for one repository. A failed transfer raises Found.
+
+    folder: the directory for local checkouts.
+    roots: the trusted CA bundle, or None for the system trust store.
+    """
 
     url: str
     token: Secret
@@ -78,7 +82,7 @@ class Repository:
     folder: Path
 
     def push(self, megabytes: int) -> str:
-        """Push a first commit with so many random bytes; return its hash."""
+        """Push an initial commit with random data of the given size, and return its hash."""
         own = self.folder / "pushed"
         own.mkdir()
         (own / "random").write_bytes(os.urandom(megabytes * 1_000_000))
@@ -94,7 +98,7 @@ class Repository:
         return self._git("-C", str(own), "rev-parse", "HEAD")
 
     def clone(self) -> str:
-        """Clone it, whereby git verifies every object; return the hash of the commit."""
+        """Clone the repository, which makes git verify every object, and return the commit hash."""
         own = str(self.folder / "cloned")
         self._transfer(CLONE_FAILED, "clone", "--quiet", "--bare", "--branch=main", self.url, own)
         return self._git("-C", own, "rev-parse", "HEAD")
@@ -120,7 +124,7 @@ class Repository:
             done = LocalVantage("this machine").run(command, timeout=_TRANSFER)
         if done.returncode:
             said = "; ".join((*done.stderr.strip().splitlines(), *map(str, relay.failures.values())))
-            cure = _TOO_LARGE if "HTTP 413" in said else "see Gitea's log, and the size limit of its Ingress"
+            cure = _TOO_LARGE if "HTTP 413" in said else "check Gitea's log and the size limit of its Ingress"
             raise Found([Finding.of(rule, _GITEA, said, remediation=cure)])
 
     def _command(self, remote: git.Remote, *arguments: str) -> tuple[str, ...]:
@@ -140,7 +144,7 @@ class Repositories(Named[Repository]):
         """roots, folder: as in `Repository`."""
         super().__init__(run)
         self._roots, self._folder = roots, folder
-        self._of: dict[str, tuple[str, Repository]] = {}
+        self._by_name: dict[str, tuple[str, Repository]] = {}
 
     def make(self, visitor: Walker, host: str) -> Repository:
         """Create an access token in the visitor's session, and with it a repository. Raises Found, CannotObserve."""
@@ -154,13 +158,13 @@ class Repositories(Named[Repository]):
         repository = Repository(
             f"https://{host}/{path}.git", token, visitor.vantage, self._roots, self._folder
         )
-        self._of[self._note(name)] = f"https://{host}/api/v1/repos/{path}", repository
+        self._by_name[self._note(name)] = f"https://{host}/api/v1/repos/{path}", repository
         return repository
 
     def _take_away(self, name: str) -> None:
-        url, one = self._of[name]
+        url, one = self._by_name[name]
         status, _ = self._ask(one.vantage, one.token, "DELETE", url)
-        # Without its user, the token is refused and the repository is gone.
+        # A 401 means that the user was already removed, and the repository along with it.
         if status not in {HTTPStatus.NO_CONTENT, HTTPStatus.NOT_FOUND, HTTPStatus.UNAUTHORIZED}:
             raise CannotObserve(f"the removal of {one.url}", one.vantage.name, f"HTTP {status}")
 
@@ -172,12 +176,12 @@ class Repositories(Named[Repository]):
 
 
 def existing(visitor: Walker, url: str, token_name: str, roots: Path | None, folder: Path) -> Repository:
-    """Return a repository that the visitor has already, with a new access token. Raises Found, CannotObserve."""
+    """Return a client for one of the user's existing repositories, with a new token. Raises Found or CannotObserve."""
     return Repository(url, _token(visitor, host_of(url), token_name), visitor.vantage, roots, folder)
 
 
 def _token(visitor: Walker, host: str, name: str) -> Secret:
-    """Fill in the form for a new access token, which the next page shows."""
+    """Create an access token through Gitea's web form, and read it from the resulting page."""
     url = f"https://{host}{_TOKENS}"
     page = visitor.get(url)
     if isinstance(page, Page) and page.status == HTTPStatus.OK:

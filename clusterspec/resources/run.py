@@ -1,4 +1,4 @@
-"""The run that creates things: their names, and which existing ones an ended run left."""
+"""Generates unique resource names for a run, and recognizes the resources that finished runs left behind."""
 
 from __future__ import annotations
 
@@ -10,23 +10,25 @@ from dataclasses import dataclass, field
 
 PREFIX = "clusterspec-"
 OLD = 3600.0
-"""Seconds after which the things of a run on another machine count as left over, unless it renews its Lease."""
+"""Age in seconds after which another machine's resources count as abandoned, unless its Lease is being renewed."""
 _NAME = re.compile(rf"{PREFIX}(?P<born>[0-9a-f]{{8}})-(?P<nonce>[0-9a-z]+)-(?P<rest>.+)")
 
 
 def host_label(name: str) -> str:
-    """Return a name without its time, so that a host name fits into a certificate's common name."""
+    """Return a resource name without its timestamp, so that a hostname fits in a certificate's common name."""
     made = _NAME.fullmatch(name)
     return name if made is None else f"{PREFIX}{made['nonce']}-{made['rest']}"
 
 
 @dataclass(frozen=True, slots=True)
 class Run:
-    """One process of one run.
+    """The identity of one process in a run.
 
-    id: its part after the last hyphen is the nonce, unique to the run. worker: which process; "" for the only one.
-    is_over: whether the run of this nonce has ended; None if unknown, as for runs on another machine.
-    is_renewed: whether such a run still renews its Lease on the cluster. begin: called before each thing is created.
+    id: the run ID. The part after the last hyphen is the nonce, which is unique to the run.
+    worker: the worker process's name, or "" if there is only one process.
+    is_over: returns whether the run with a given nonce has finished, or None if unknown, as for other machines.
+    is_renewed: returns whether the run with a given nonce is still renewing its Lease in the cluster.
+    begin: called before each resource is created.
     """
 
     id: str
@@ -47,12 +49,15 @@ class Run:
         return f"{PREFIX}{int(time.time()):08x}-{self.nonce}-{self.worker or 'gw'}x{next(self._numbers)}"
 
     def has_named(self, name: str) -> bool:
-        """Whether a process of this run has made this name."""
+        """Return whether a process of this run generated this name."""
         made = _NAME.fullmatch(name)
         return made is not None and made["nonce"] == self.nonce
 
     def is_left(self, name: str) -> bool:
-        """Whether an ended run left a thing of this name (after the last slash); False for names of other programs."""
+        """Return whether a finished run left this resource behind, judging by the name after the last slash.
+
+        Names that clusterspec did not generate are never leftovers.
+        """
         made = _NAME.fullmatch(name.rpartition("/")[2])
         if made is None or made["nonce"] == self.nonce:
             return False

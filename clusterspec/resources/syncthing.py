@@ -1,4 +1,4 @@
-"""A folder that the cluster's Syncthing shares with a scenario's own, by the REST API of both."""
+"""Shares a test folder between the cluster's Syncthing and a temporary instance, using their REST APIs."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.resources.guests import Guest, Guests
 
 CREDENTIAL = "syncthing-api"
 PORT = 22099
-"""Where the scenario's Syncthing listens: beside the usual port, which the machine's own may have."""
+"""The temporary instance's sync port. It avoids the default port, which the machine may already use."""
 _PAGES = 8399
 _FILE = "note.txt"
 _SETTINGS = """\
@@ -40,13 +40,13 @@ _SETTINGS = """\
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """The API of one Syncthing. place: returns where it listens now, and the port."""
+    """A Syncthing API client. `place` returns the vantage point and port at which the API currently listens."""
 
     place: Callable[[], tuple[Vantage, int]]
     key: Secret
 
     def ask(self, method: str, path: str, body: object = None) -> Any:
-        """Return the JSON of the answer; None if there is no such thing. Raises CannotObserve."""
+        """Send a request, and return the JSON response, or None if not found. Raises CannotObserve."""
         vantage, port = self.place()
         url, headers = f"http://localhost:{port}/rest/{path}", {"X-API-Key": self.key.reveal()}
         status, found = web.ask(vantage, method, url, body, headers, timeout=20.0)
@@ -55,8 +55,9 @@ class Client:
         return found
 
     def share(self, folder: str, path: str, device: str, address: str) -> None:
-        """Know a device by the folder's name, and share the folder with it alone. Raises CannotObserve."""
-        # Paused: a connection that begins before the folder is shared ends, and the next comes a minute later.
+        """Add a device named after the folder, and share the folder with only that device. Raises CannotObserve."""
+        # Add the device paused. A connection made before the folder is shared is dropped, and retried only a minute
+        # later.
         known = {"deviceID": device, "name": folder, "addresses": [address], "paused": True}
         self.ask("POST", "config/devices", known)
         self.ask("POST", "config/folders", {"id": folder, "path": path, "devices": [{"deviceID": device}]})
@@ -65,7 +66,7 @@ class Client:
 
 @dataclass(frozen=True, slots=True)
 class Laptop:
-    """A scenario's own Syncthing."""
+    """A temporary Syncthing instance that simulates a user's laptop."""
 
     guest: Guest
 
@@ -75,14 +76,14 @@ class Laptop:
         return self.guest.read(f"folder/{_FILE}")
 
     def leave(self) -> None:
-        """Switch it off."""
+        """Stop the instance."""
         self.guest.stop()
 
 
 class Folders(Named[str]):
     """Creates folders and devices in the cluster's Syncthing. shell: returns the vantage point in its container."""
 
-    gone = "Syncthing has forgotten the scenario's folder"
+    gone = "Syncthing has removed the scenario's folder"
 
     def __init__(self, cluster: Client, shell: Callable[[], Vantage], guests: Guests, address: str) -> None:
         super().__init__(guests.run)
@@ -93,7 +94,7 @@ class Folders(Named[str]):
         return self._note(self.run.new_name())
 
     def join(self, folder: str, text: str = "") -> Laptop:
-        """Start a laptop that shares the folder with the cluster; with a text, it has a file. Raises CannotObserve."""
+        """Start a simulated laptop that shares the folder, with `text` in a file if given. Raises CannotObserve."""
         guest, key = self._guests.make("syncthing"), Secret("the laptop's key", secrets.token_hex(16))
         guest.shell("mkdir -m 700 home folder")
         guest.write("home/config.xml", _SETTINGS.format(pages=_PAGES, port=PORT, key=key.reveal()).encode())
@@ -101,17 +102,17 @@ class Folders(Named[str]):
             guest.write(f"folder/{_FILE}", text.encode())
         guest.start("serve", "--home=home", "--no-browser", "--no-restart", "--no-upgrade")
         laptop = Client(lambda: (guest.machine, _PAGES), key)
-        guest.wait("the laptop's Syncthing answers", lambda: laptop.ask("GET", "system/ping"))
+        guest.wait("the laptop's Syncthing responds", lambda: laptop.ask("GET", "system/ping"))
         ours, theirs = (each.ask("GET", "system/status")["myID"] for each in (laptop, self._cluster))
         laptop.share(folder, f"{guest.folder}/folder", theirs, "dynamic")
         self._cluster.share(folder, self._path(folder), ours, f"tcp://{self._address}:{PORT}")
         return Laptop(guest)
 
     def state(self, folder: str) -> str:
-        """Return what keeps the cluster from having the folder's file; "" if it has it. Raises CannotObserve."""
+        """Return why the file has not reached the cluster yet, or "" if it has. Raises CannotObserve."""
         status = self._cluster.ask("GET", f"db/status?folder={folder}")
         if not status:
-            return "it has no such folder"
+            return "Syncthing has no such folder"
         if status["localFiles"]:
             return ""
         return (

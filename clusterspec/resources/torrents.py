@@ -1,4 +1,4 @@
-"""A private torrent of random bytes, with opentracker and a seeding qBittorrent on a machine of the internet."""
+"""Serves a private test torrent from a machine on the internet, using opentracker and a seeding qBittorrent."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ from clusterspec.resources.base import Named
 from clusterspec.resources.guests import Guests
 
 TRACKER, PEER = 6969, 6899
-"""The ports of TCP that the machine must have open."""
+"""The TCP ports that must be open on that machine."""
 _PAGES = 8099
 _SIZE = 256 * 1024
 _SLOW = 1024
-"""Bytes a second, at which a peer stays long enough to be seen."""
+"""The seed's upload limit in bytes per second. It keeps a peer connected long enough to be observed."""
 _NO_TORRENT = bytes(19) + b"\x01"
-"""The hash for announcements that only tell the tracker an address."""
+"""A dummy info hash, announced only to learn which source address the tracker sees."""
 _PEERS = re.compile(rb"5:peers(\d+):")
 _SETTINGS = f"""\
 [LegalNotice]
@@ -51,12 +51,15 @@ WebUI\\LocalHostAuth=false
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """The API of one qBittorrent that trusts its loopback. place: returns where it listens now, and the port."""
+    """An API client for a qBittorrent that needs no authentication on localhost.
+
+    place: returns the vantage point and port at which the API currently listens.
+    """
 
     place: Callable[[], tuple[Vantage, int]]
 
     def ask(self, path: str, form: Mapping[str, str | tuple[str, bytes]] | None = None) -> http.Response:
-        """Send a form, or else ask. Raises CannotObserve."""
+        """POST a form, or send a GET request if there is no form. Raises CannotObserve."""
         vantage, port = self.place()
         body, kind = encode_multipart_formdata(form) if form else (None, "text/plain")
         url = f"http://localhost:{port}/api/v2/{path}"
@@ -66,11 +69,11 @@ class Client:
         if isinstance(reply, http.Response) and reply.status == HTTPStatus.OK:
             return reply
         refused = isinstance(reply, http.Response) and reply.status == HTTPStatus.FORBIDDEN
-        why = "it asks clients on localhost for a password" if refused else str(reply)
+        why = "qBittorrent requires a password for clients on localhost" if refused else str(reply)
         raise CannotObserve(f"{path} of qBittorrent", vantage.name, why)
 
     def torrents(self) -> dict[str, JsonObject]:
-        """Return its torrents by name. Raises CannotObserve."""
+        """Return the client's torrents, keyed by name. Raises CannotObserve."""
         return {each["name"]: each for each in listed(self.ask("torrents/info").json())}
 
 
@@ -87,11 +90,11 @@ class Swarm:
 
     @property
     def url(self) -> str:
-        """A request that the tracker answers to anybody."""
+        """An announce URL that the tracker serves to any client."""
         return self._announce(_NO_TORRENT, self.address)
 
     def progress(self) -> float:
-        """Return the part that the cluster has downloaded and verified."""
+        """Return the fraction of the torrent that the cluster has downloaded and verified."""
         return float(self.cluster.torrents().get(self.name, {}).get("progress", 0))
 
     def at_seed(self) -> frozenset[str]:
@@ -108,12 +111,12 @@ class Swarm:
         return self._told(self._peers(self.machine, self.hash) - {self.address})
 
     def address_of(self, place: Vantage) -> frozenset[str]:
-        """Return the address by which the tracker sees a vantage point; once, before `url` is used."""
+        """Return the source address that the tracker sees for a vantage point. Call this once, before using `url`."""
         return self._told(self._peers(place, _NO_TORRENT))
 
     def _told(self, peers: frozenset[str]) -> frozenset[str]:
         if not peers:
-            raise CannotObserve("the tracker's peers", self.machine.name, "it names none")
+            raise CannotObserve("the tracker's peers", self.machine.name, "the tracker lists no peers")
         return peers
 
     def _announce(self, torrent: bytes, host: str) -> str:
@@ -129,7 +132,7 @@ class Swarm:
 
 
 class Torrents(Named[Swarm]):
-    """Gives the cluster's qBittorrent torrents, and deletes them with their files."""
+    """Adds test torrents to the cluster's qBittorrent, and deletes them along with their files."""
 
     gone = "qBittorrent has deleted the scenario's torrent"
 
@@ -157,7 +160,7 @@ class Torrents(Named[Swarm]):
         tracker = self._guests.make("opentracker")
         tracker.write("torrents", f"{torrent.hex()}\n{_NO_TORRENT.hex()}\n".encode())
         tracker.shell("chmod 644 torrents")
-        # Debian's build tracks only what is listed. As root, it confines itself to the folder and becomes nobody.
+        # Debian's build tracks only allowlisted torrents. If started as root, it chroots and switches to user nobody.
         tracker.start("-p", str(TRACKER), "-d", ".", "-u", "nobody", "-w", "torrents")
 
         def answers() -> None:
@@ -166,7 +169,7 @@ class Torrents(Named[Swarm]):
             ):
                 raise CannotObserve("the tracker", tracker.machine.name, str(reply))
 
-        tracker.wait("the tracker answers", answers)
+        tracker.wait("the tracker responds", answers)
 
     def _seed(self, name: str, content: bytes, torrent: Mapping[str, tuple[str, bytes]]) -> Client:
         guest = self._guests.make("qbittorrent-nox")
@@ -174,7 +177,7 @@ class Torrents(Named[Swarm]):
         guest.write(f"files/{name}", content)
         guest.start(f"--profile={guest.folder}")
         seed = Client(lambda: (guest.machine, _PAGES))
-        guest.wait("the seed answers", seed.torrents)
+        guest.wait("the seed responds", seed.torrents)
         seed.ask("torrents/add", {**torrent, "savepath": f"{guest.folder}/files", "upLimit": str(_SLOW)})
 
         def is_announced() -> None:

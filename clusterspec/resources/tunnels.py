@@ -1,4 +1,4 @@
-"""The tunnel of a pod, cut for a scenario. The pod is replaced afterwards."""
+"""Takes down a pod's VPN tunnel for a scenario. Cleanup deletes the pod so that it is recreated."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.resources.run import Run
 
 
 class Cuts(Named[str]):
-    """Takes interfaces of pods down. After a killed run, the health check of the VPN's client ends a cut."""
+    """Takes down tunnel interfaces in pods. If the run is killed, the VPN client's health check restores the tunnel."""
 
     gone = "the pod with the cut tunnel is deleted"
 

@@ -1,7 +1,7 @@
-"""Vault's servers: a client for each, as administrator or anonymous, and sealing for the time of a scenario.
+"""Provides administrator and anonymous clients for Vault's servers, and seals servers temporarily.
 
-Clients run on a node, reach each server by its own Service under a name of its certificate, and trust only the internal
-authority.
+Clients run on a node and trust only the internal CA. They reach each server through its own Service, using a hostname
+that its certificate covers.
 """
 
 from __future__ import annotations
@@ -28,10 +28,12 @@ _NO_ADDRESS = "None"
 
 @dataclass(frozen=True, slots=True)
 class VaultServers:
-    """The servers of one Vault. names: of their pods and of their Services.
+    """The servers of one Vault cluster.
 
-    workload: the name of the StatefulSet and of the common Service, and the prefix of each server's name. engine: the
-    mount of the key-value engine.
+    place: the vantage point from which clients connect.
+    workload: the name of the StatefulSet and of the shared Service, and the prefix of each server's name.
+    engine: the mount path of the KV secrets engine.
+    names: the server names, which are used for both pods and Services.
     """
 
     api: Api
@@ -71,9 +73,10 @@ class VaultServers:
 
 
 def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, folder: Path) -> VaultServers:
-    """Return Vault's servers as seen from a vantage point. Raises CannotObserve: there is no Vault.
+    """Return Vault's servers as seen from a vantage point. Raises CannotObserve if Vault is not installed.
 
-    token: the file of the administrator's token, or None. folder: for the root certificates.
+    token: the file with the administrator's token, or None.
+    folder: the directory to which the internal CA certificates are written.
     """
     namespace, planned = inventory.services["vault"].namespace, inventory.vault
     authority = inventory.services["cert-manager"].namespace

@@ -1,4 +1,4 @@
-"""The PersistentVolumes of scenarios: those of a class with the reclaim policy Retain outlive their namespace."""
+"""Cleans up the PersistentVolumes of scenarios. With the Retain reclaim policy, they outlive their namespace."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ _MANAGED_BY = "app.kubernetes.io/managed-by"
 
 
 def sweep(api: Api, run: Run) -> Iterator[str]:
-    """Let the provisioner delete the volumes of ended runs, with their disks; yield their names."""
+    """Have the provisioner delete the volumes and disks that finished runs left behind; yield their names."""
     yield from discard(api, run.is_left)
 
 
 def being_deleted(api: Api, run: Run) -> Iterator[str]:
-    """Yield the volumes of this run whose claims are gone, and that their provisioner has yet to delete."""
+    """Yield this run's volumes whose PVCs are gone, but that the provisioner has not deleted yet."""
     for each in api.list("the volumes of scenarios", _VOLUMES):
         is_ours = run.has_named(part(each, "spec", "claimRef").get("namespace", ""))
         is_released = part(each, "status").get("phase") == "Released"
@@ -28,15 +28,15 @@ def being_deleted(api: Api, run: Run) -> Iterator[str]:
 
 
 def discard(api: Api, is_chosen: Callable[[str], bool], labels: Mapping[str, str] | None = None) -> list[str]:
-    """Give the policy Delete, and these labels, to the volumes of the chosen namespaces; return their names.
+    """Set the Delete reclaim policy and these labels on the volumes of the chosen namespaces; return their names.
 
-    Only a volume that was provisioned for a scenario's claim has that claim's UID in its name. Any other may have
-    had data before. Raises CannotObserve.
+    Only volumes named after their PVC's UID are changed, because those were provisioned for the scenario. Any other
+    volume may contain existing data. Raises CannotObserve.
     """
     changed: list[str] = []
     marks = dict(labels or {})
     patch = {
-        # Without that label, a scenario that runs meanwhile takes it for a volume of the platform that is not retained.
+        # Without this label, a concurrent scenario would report it as a platform volume that is not retained.
         "metadata": {"labels": {**marks, _MANAGED_BY: objects.MANAGER}},
         "spec": {"persistentVolumeReclaimPolicy": "Delete"},
     }

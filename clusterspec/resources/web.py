@@ -23,9 +23,12 @@ def ask(
     roots: Path | None = None,
     timeout: float,
 ) -> tuple[int, Any]:
-    """Return the status and the JSON of the response, None if it has none. Raises CannotObserve: no response.
+    """Send a request, and return the status and the JSON body (None if the response is not JSON).
 
-    body: sent as JSON; None for none. roots: PEM file of the trusted root certificates; None: this machine's own.
+    body: the value to send as JSON, or None for no body.
+    roots: a PEM file of trusted CAs, or None for the system trust store.
+
+    Raises CannotObserve if there is no response.
     """
     reply = http.request(
         vantage,

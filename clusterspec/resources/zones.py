@@ -1,4 +1,4 @@
-"""A scenario's own zone on the primary DNS server, by PowerDNS' API."""
+"""Creates temporary zones on the primary DNS server through the PowerDNS API."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ Send = Callable[[str, str, object], object]
 
 
 class ScratchZone:
-    """One zone. name: absolute."""
+    """A temporary DNS zone. `name` is fully qualified, with a trailing dot."""
 
     def __init__(self, name: str, send: Send) -> None:
         self.name = name
         self._send = send
 
     def fill(self, count: int) -> frozenset[Record]:
-        """Create it with so many records, two per name; return them, without SOA and NS. Raises CannotObserve."""
+        """Create the zone with `count` records, two per name; return them without SOA and NS. Raises CannotObserve."""
         records = frozenset(_record(self.name, number) for number in range(count))
         sets = [_set(one) for one in sorted(records)]
         zone = {"name": self.name, "kind": "Native", "nameservers": ["ns.invalid."], "rrsets": sets}
@@ -66,7 +66,7 @@ class Zones(Named[ScratchZone]):
         self._send("DELETE", f"/zones/{name}{SUFFIX}", None, _ABSENT)
 
     def _send(self, method: str, path: str, body: object = None, *fine: int) -> Any:
-        """Return the JSON of the response, whose status must be a success or in ``fine``. Raises CannotObserve."""
+        """Send a request, and return its JSON body. Raises CannotObserve unless the status is 2xx or allowed."""
         key = {"X-API-Key": self._key.reveal()}
         status, said = web.ask(self._vantage, method, self._base + path, body, key, timeout=_SECONDS)
         if status not in {*_OK, *fine}:
@@ -76,7 +76,7 @@ class Zones(Named[ScratchZone]):
 
 
 def zones(inventory: Planned, api: Api, node: Vantage, key: Secret, run: Run) -> Zones:
-    """Return the maker of zones. It calls the API from a node, the only way to it. Raises CannotObserve."""
+    """Return a zone factory that calls PowerDNS from a node, because its API is internal. Raises CannotObserve."""
     namespace = inventory.services["powerdns"].namespace
     found = kubernetes.service(api, namespace, inventory.dns.api_service)
     if found is None:
