@@ -22,7 +22,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import web
 
-_SECONDS = 8.0
+_TIMEOUT_SECONDS = 8.0
 _OK = range(200, 300)
 UNEXPECTED = (KeyError, TypeError, ValueError)
 """Exceptions that an application's `remove` raises when a response has an unexpected structure."""
@@ -56,7 +56,7 @@ class _Administration:
     ) -> tuple[int, Any]:
         url = f"https://{self.host}{path}"
         status, document = web.ask(
-            self.vantage, method, url, body, headers, roots=self.roots, timeout=_SECONDS
+            self.vantage, method, url, body, headers, roots=self.roots, timeout=_TIMEOUT_SECONDS
         )
         # An application's own 404 response is JSON; any other 404 comes from a proxy.
         if status not in expected or (status == NOT_FOUND and document is None):
@@ -82,12 +82,12 @@ class Accounts:
     def remove(self, usernames: Iterable[str]) -> list[str]:
         """Remove the accounts of users, by their names at the identity provider; return the failures."""
         names, failures = list(usernames), list[str]()
-        for party, planned in self._inventory.relying_parties.items():
+        for party, party_config in self._inventory.relying_parties.items():
             application = APPLICATIONS[party]
             for name in names:
-                username = f"{name}@{MAIL}" if planned.username_claim == "email" else name
+                username = f"{name}@{MAIL}" if party_config.username_claim == "email" else name
                 try:
-                    application.api.remove(self._administration(application, planned), username)
+                    application.api.remove(self._build_admin_client(application, party_config), username)
                 except (CannotObserve, LeftOut, OSError, *UNEXPECTED) as error:
                     failures.append(f"the account of {name} at {party}: {error}")
                     break  # the remaining users would hit the same error or timeout
@@ -95,15 +95,15 @@ class Accounts:
 
     def administration(self, party: str) -> Administration:
         """Return the API of a relying party, with the credential of its administrator."""
-        return self._administration(APPLICATIONS[party], self._inventory.relying_parties[party])
+        return self._build_admin_client(APPLICATIONS[party], self._inventory.relying_parties[party])
 
-    def _administration(self, application: Application, planned: RelyingParty) -> _Administration:
+    def _build_admin_client(self, application: Application, party_config: RelyingParty) -> _Administration:
         name = application.removal_credential or application.credential
-        administrator = planned.administrator or application.administrator
+        administrator = party_config.administrator or application.administrator
 
         def read() -> Access:
             return Access(
                 administrator, Secret(name, self._credential(name).read_text(encoding="utf-8").strip())
             )
 
-        return _Administration(host_of(planned.login_start), read, self._vantage, self._roots)
+        return _Administration(host_of(party_config.login_start), read, self._vantage, self._roots)

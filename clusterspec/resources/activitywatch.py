@@ -39,16 +39,16 @@ class Buckets(Named[tuple[str, Page | NetworkFailure]]):
         return f"{bucket}/events", page
 
     def _found(self) -> Iterable[str]:
-        return self._ask("GET", "") or ()
+        return self._call_api("GET", "") or ()
 
     def _take_away(self, name: str) -> None:
-        self._ask("DELETE", f"{name}?force=1")
+        self._call_api("DELETE", f"{name}?force=1")
 
-    def _ask(self, method: str, path: str) -> Any:
+    def _call_api(self, method: str, path: str) -> Any:
         vantage, port = self._place()
-        status, found = web.ask(
+        status, body = web.ask(
             vantage, method, f"http://localhost:{port}/api/0/buckets/{path}", None, {}, timeout=10.0
         )
         if status not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND}:
             raise CannotObserve("the buckets of ActivityWatch", vantage.name, f"HTTP {status}")
-        return found
+        return body

@@ -46,4 +46,8 @@ class BackupRuns(Drill):
             for variable in parts(container, "env"):
                 if variable["name"] == name and "value" in variable:
                     return str(variable["value"])
-        raise CannotObserve(f"{name} of {self.cron_job}", self._api.vantage.name, "no container sets this environment variable")
+        raise CannotObserve(
+            f"{name} of {self.cron_job}",
+            self._api.vantage.name,
+            "no container sets this environment variable",
+        )

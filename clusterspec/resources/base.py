@@ -59,14 +59,14 @@ class Named(Maker[T]):
         """
         self._begin(self.made)
         retry_cleanup(
-            lambda: tuple(self._removed(self.made)), self.gone, progress, timeouts or self._timeouts()
+            lambda: tuple(self._delete_all(self.made)), self.gone, progress, timeouts or self._timeouts()
         )
 
     def sweep(self) -> Iterator[str]:
         """Remove the resources whose names show that a finished run left them behind."""
-        left = list(filter(self.run.is_left, self._found()))
-        self._begin(left)
-        yield from self._removed(left)
+        leftovers = list(filter(self.run.is_left, self._found()))
+        self._begin(leftovers)
+        yield from self._delete_all(leftovers)
 
     def _note(self, name: str) -> str:
         """Record a name before creating the resource, so that a partially created one is also removed."""
@@ -87,7 +87,7 @@ class Named(Maker[T]):
     def _take_away(self, name: str) -> None:
         """Delete one resource, ignoring a missing one. Raises CannotObserve."""
 
-    def _removed(self, names: list[str]) -> Iterator[str]:
+    def _delete_all(self, names: list[str]) -> Iterator[str]:
         """Delete each resource, drop it from `names` and yield its name. Errors are raised together at the end."""
         failures: dict[str, CannotObserve] = {}
         for name in tuple(names):
@@ -99,10 +99,10 @@ class Named(Maker[T]):
                 names.remove(name)
                 yield name
         if failures:
-            because = "; ".join(dict.fromkeys(error.because for error in failures.values()))
+            reasons = "; ".join(dict.fromkeys(error.because for error in failures.values()))
             denied = all(isinstance(error, Denied) for error in failures.values())
             raise (Denied if denied else CannotObserve)(
-                f"{', '.join(failures)} removed", next(iter(failures.values())).vantage, because
+                f"{', '.join(failures)} removed", next(iter(failures.values())).vantage, reasons
             )
 
 

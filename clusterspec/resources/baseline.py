@@ -24,8 +24,8 @@ from clusterspec.state.formats import Format
 SUFFIX = ".settings.json"
 FORMAT = Format("file of accepted settings", indented=True)
 _ALL = (*SOURCES, HOLDINGS)
-_SHORTEST = 8
-_LARGEST = 16 * 2**20
+_MIN_SECRET_LENGTH = 8
+_MAX_FILE_BYTES = 16 * 2**20
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,20 +49,20 @@ def read(file: Path) -> dict[str, Settings]:
     if not file.exists():
         return {}
     try:
-        document = TypeAdapter(dict[str, object]).validate_json(userfiles.text(file, limit=_LARGEST))
+        document = TypeAdapter(dict[str, object]).validate_json(userfiles.text(file, limit=_MAX_FILE_BYTES))
         stored = FORMAT.current(document).get("settings")
         return dict(TypeAdapter(dict[str, dict[str, dict[str, str]]]).validate_python(stored))
     except (OSError, ValueError, userfiles.Unreadable) as error:
-        why = (
-            f"it holds no accepted settings ({_place(error)})"
+        reason = (
+            f"it holds no accepted settings ({_locate_error(error)})"
             if isinstance(error, ValidationError)
             else error
         )
-        to_do = "correct or restore the file, or remove it and accept the settings again"
-        raise Problem(f"{file} cannot be read: {why}", to_do) from None
+        advice = "correct or restore the file, or remove it and accept the settings again"
+        raise Problem(f"{file} cannot be read: {reason}", advice) from None
 
 
-def _place(error: ValidationError) -> str:
+def _locate_error(error: ValidationError) -> str:
     """Locate the damage so that the user can repair the file. Recreating it would also accept any drift."""
     first = error.errors()[0]
     if first["type"] == "json_invalid":
@@ -77,7 +77,7 @@ def write(file: Path, settings: Mapping[str, Settings]) -> None:
 
 def present(target: Target, sources: Iterable[str] = _ALL) -> Present:
     """Read the current settings of all accessible sources. A source that contains a known secret is not recorded."""
-    found, secrets = Present(), dict[str, str]()
+    current, secrets = Present(), dict[str, str]()
     with ExitStack() as stack, heard_by(lambda name, value: secrets.update({value: name})):
         products = Products(
             target, Api(target.kubeconfig, target.vantages["workstation"], recorded=False), stack
@@ -88,20 +88,20 @@ def present(target: Target, sources: Iterable[str] = _ALL) -> Present:
             except LeftOut:
                 continue
             except CannotObserve as error:
-                found.unread[source] = str(error)
+                current.unread[source] = str(error)
                 continue
-            text = "\n".join(value for each in settings.values() for value in each.values())
+            text = "\n".join(value for fields in settings.values() for value in fields.values())
             if leaked := [
-                name for value, name in secrets.items() if len(value) >= _SHORTEST and value in text
+                name for value, name in secrets.items() if len(value) >= _MIN_SECRET_LENGTH and value in text
             ]:
-                found.unread[source] = f"a setting contains {leaked[0]}"
+                current.unread[source] = f"a setting contains {leaked[0]}"
             else:
-                found.settings[source] = settings
-    return found
+                current.settings[source] = settings
+    return current
 
 
 def accept_first(target: Target, inventory: Path) -> None:
     """Record the settings of a newly built lab as the baseline, for each source that has no baseline yet."""
     accepted = read(file := file_of(inventory))
-    if new := present(target, (each for each in _ALL if each not in accepted)).settings:
+    if new := present(target, (source for source in _ALL if source not in accepted)).settings:
         write(file, {**accepted, **new})

@@ -28,12 +28,12 @@ class Browsers(Maker[Browser]):
 
     def make(self, roots: Path | None) -> Browser:
         """Return a browser that trusts only the CAs in this PEM file, or the public CAs if it is None."""
-        trusts = hashlib.sha256(roots.read_bytes()).hexdigest() if roots else "public"
-        if self._browser is None or trusts != self._roots_digest:
+        roots_digest = hashlib.sha256(roots.read_bytes()).hexdigest() if roots else "public"
+        if self._browser is None or roots_digest != self._roots_digest:
             self.remove()
             folder = self._stack.enter_context(process_locks.folder(KIND, self._run.nonce))
             self._browser = self._stack.enter_context(Browser(folder, roots))
-            self._roots_digest = trusts
+            self._roots_digest = roots_digest
         return self._browser
 
     def remove(self, progress: Progress = SILENT) -> None:
@@ -48,12 +48,14 @@ class Browsers(Maker[Browser]):
         Raises CannotObserve if a browser does not exit, after removing all the others.
         """
         failures: list[str] = []
-        for left in process_locks.dead(KIND):
+        for orphaned_folder in process_locks.dead(KIND):
             try:
-                process_locks.remove(left)
-            except NeverHappened as never:
-                failures.append(f"the browser did not exit: {never.story.history[-1].value}")
+                process_locks.remove(orphaned_folder)
+            except NeverHappened as timeout:
+                failures.append(f"the browser did not exit: {timeout.story.history[-1].value}")
             else:
-                yield str(left)
+                yield str(orphaned_folder)
         if failures:
-            raise CannotObserve("the cleanup of an earlier run's browser", "this machine", "; ".join(failures))
+            raise CannotObserve(
+                "the cleanup of an earlier run's browser", "this machine", "; ".join(failures)
+            )

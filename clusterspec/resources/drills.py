@@ -29,9 +29,9 @@ from clusterspec.resources.base import Named, retry_cleanup
 from clusterspec.resources.run import Run
 from clusterspec.resources.vault import VaultServers
 
-_LONGEST = 1200
+_JOB_DEADLINE_SECONDS = 1200
 """The activeDeadlineSeconds of a restore test Job."""
-_INITIALIZED = 90.0
+_INIT_TIMEOUT_SECONDS = 90.0
 """The timeout of Vault's initialization in seconds. It is not retried: only its first response contains the keys."""
 _SCRATCH = "/scratch"
 _IDLE = ["/bin/sh", "-c", "while :; do sleep 3600; done"]
@@ -49,7 +49,7 @@ exec "$(command -v bao || echo vault)" operator raft snapshot restore -force "$1
 """
 """Restores a snapshot with the `bao` or `vault` CLI. Each reads environment variables with its own prefix."""
 _PRODUCTS = ("BAO", "VAULT")
-_TOOL = {"ADDR": f"https://127.0.0.1:{vault.PORT}", "CACERT": "/vault/tls/ca.crt"}
+_CLI_SETTINGS = {"ADDR": f"https://127.0.0.1:{vault.PORT}", "CACERT": "/vault/tls/ca.crt"}
 """Settings that the CLI needs in the server container. vault-operator sets them only in its sidecar."""
 _RECOVERY = {"secret_shares": None, "secret_threshold": None, "recovery_shares": 1, "recovery_threshold": 1}
 _UNSEALER, _AUTO = ["bank-vaults", "unseal"], "--auto"
@@ -75,8 +75,8 @@ class Drill(Named[str]):
         template["metadata"] = {"labels": labels}
         template["spec"]["restartPolicy"] = "Never"
         # A failed restore test is not retried, even if the platform's own Job is.
-        ends = {"activeDeadlineSeconds": _LONGEST, "ttlSecondsAfterFinished": 60}
-        spec = {"backoffLimit": 0, **spec, **ends, "template": template}
+        time_limits = {"activeDeadlineSeconds": _JOB_DEADLINE_SECONDS, "ttlSecondsAfterFinished": 60}
+        spec = {"backoffLimit": 0, **spec, **time_limits, "template": template}
         metadata = {"name": name, "namespace": self.namespace, "labels": labels}
         job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
         objects.send(self._api, "POST", self._jobs, f"the restore test Job {name}", job)
@@ -94,20 +94,20 @@ class Drill(Named[str]):
     def _pod(self, job: str) -> JsonObject:
         """Return the running pod of a Job; empty if there is none."""
         path = f"/api/v1/namespaces/{self.namespace}/pods"
-        found = self._api.list(f"the pods of {job}", path, labelSelector=f"job-name={job}")
-        running = [one for one in found if part(one, "status").get("phase") == "Running"]
+        pods = self._api.list(f"the pods of {job}", path, labelSelector=f"job-name={job}")
+        running = [pod for pod in pods if part(pod, "status").get("phase") == "Running"]
         return running[0] if running else {}
 
     def _job(self) -> JsonObject:
         path = f"/apis/batch/v1/namespaces/{self.namespace}/cronjobs/{self.cron_job}"
-        found = self._api.get(f"the CronJob {self.namespace}/{self.cron_job}", path) or {}
-        if not found and self._target.inventory.backups is ASSUMED_BACKUPS:
+        cron_job = self._api.get(f"the CronJob {self.namespace}/{self.cron_job}", path) or {}
+        if not cron_job and self._target.inventory.backups is ASSUMED_BACKUPS:
             raise LeftOut("[backups]")
-        return part(found, "spec", "jobTemplate", "spec")
+        return part(cron_job, "spec", "jobTemplate", "spec")
 
     def _found(self) -> Iterator[str]:
-        for each in self._api.list("the restore test Jobs", self._jobs, labelSelector=objects.SELECTOR):
-            yield each["metadata"]["name"]
+        for job in self._api.list("the restore test Jobs", self._jobs, labelSelector=objects.SELECTOR):
+            yield job["metadata"]["name"]
 
     def _take_away(self, name: str) -> None:
         objects.delete(self._api, f"{self._jobs}/{name}", f"the removal of the restore test Job {name}")
@@ -136,44 +136,50 @@ def alone(stateful_set: JsonObject, job: Mapping[str, Any], environment: Mapping
     """
     spec = copy.deepcopy(part(stateful_set, "spec", "template", "spec"))
     mount = next(
-        each
-        for one in job["containers"]
-        for each in one["volumeMounts"]
-        if each["mountPath"] == backups.FOLDER
+        volume_mount
+        for job_container in job["containers"]
+        for volume_mount in job_container["volumeMounts"]
+        if volume_mount["mountPath"] == backups.FOLDER
     )
-    volumes = [each for each in job["volumes"] if each["name"] == mount["name"]]
+    volumes = [volume for volume in job["volumes"] if volume["name"] == mount["name"]]
     volumes += [
-        {"name": part(each, "metadata")["name"], "emptyDir": {}}
-        for each in parts(stateful_set, "spec", "volumeClaimTemplates")
+        {"name": part(pvc_template, "metadata")["name"], "emptyDir": {}}
+        for pvc_template in parts(stateful_set, "spec", "volumeClaimTemplates")
     ]
     spec["volumes"] = [*(spec.get("volumes") or []), *volumes]
     spec["terminationGracePeriodSeconds"] = 0
     spec.pop("affinity", None)
-    container, *others = spec["containers"]
-    spec["containers"] = [container, *(_unsealing(each) for each in others if _unseals(each))]
+    container, *sidecars = spec["containers"]
+    spec["containers"] = [
+        container,
+        *(_isolate_unsealer(sidecar) for sidecar in sidecars if _is_unsealer(sidecar)),
+    ]
     container.setdefault("volumeMounts", []).append({**mount, "readOnly": True})
-    kept = [each for each in parts(container, "env") if each["name"] not in environment]
-    container["env"] = [*kept, *({"name": name, "value": value} for name, value in environment.items())]
-    if not any(each["name"].endswith("_CACERT") for each in kept):
+    kept_variables = [variable for variable in parts(container, "env") if variable["name"] not in environment]
+    container["env"] = [
+        *kept_variables,
+        *({"name": name, "value": value} for name, value in environment.items()),
+    ]
+    if not any(variable["name"].endswith("_CACERT") for variable in kept_variables):
         container["env"] += [
-            {"name": name, "value": value} for name, value in _of_each_product(_TOOL).items()
+            {"name": name, "value": value} for name, value in _prefix_variables(_CLI_SETTINGS).items()
         ]
     container.pop("readinessProbe", None)
     container.pop("livenessProbe", None)
     return spec
 
 
-def _unseals(container: Mapping[str, Any]) -> bool:
+def _is_unsealer(container: Mapping[str, Any]) -> bool:
     return list(container.get("command") or ())[:2] == _UNSEALER
 
 
-def _unsealing(container: Mapping[str, Any]) -> JsonObject:
+def _isolate_unsealer(container: Mapping[str, Any]) -> JsonObject:
     """Return the bank-vaults sidecar without --init and --raft, so that it does not join the live Vault cluster."""
     auto = [_AUTO] if _AUTO in container["command"] else []
     return {**container, "command": [*_UNSEALER, *auto]}
 
 
-def _of_each_product(settings: Mapping[str, str]) -> dict[str, str]:
+def _prefix_variables(settings: Mapping[str, str]) -> dict[str, str]:
     """Return these settings as environment variables of OpenBao and of Vault."""
     return {f"{product}_{name}": value for product in _PRODUCTS for name, value in settings.items()}
 
@@ -191,9 +197,9 @@ class EtcdDrill(Drill):
 
     def restore(self, place: Vantage, snapshot: Snapshot) -> None:
         """Restore a snapshot into a single-member etcd in the idle pod, and start it. Raises CannotObserve."""
-        done = place.run(["/bin/sh", "-euc", _ETCD, "drill", snapshot.file], timeout=120.0)
-        if done.returncode:
-            raise NotRestored("a restored etcd", place.name, str(done))
+        process = place.run(["/bin/sh", "-euc", _ETCD, "drill", snapshot.file], timeout=120.0)
+        if process.returncode:
+            raise NotRestored("a restored etcd", place.name, str(process))
 
 
 class VaultDrill(Drill):
@@ -208,36 +214,40 @@ class VaultDrill(Drill):
         """Start a server that mounts the snapshots; return the name of its Job."""
         settings = {"RAFT_NODE_ID": "drill", "CLUSTER_ADDR": f"https://127.0.0.1:{vault.PORT + 1}"}
         path = f"/apis/apps/v1/namespaces/{self.namespace}/statefulsets/{self._servers.workload}"
-        found = self._api.get(f"the StatefulSet {self.namespace}/{self._servers.workload}", path) or {}
-        pod = alone(found, part(self._job(), "template", "spec"), _of_each_product(settings))
+        stateful_set = self._api.get(f"the StatefulSet {self.namespace}/{self._servers.workload}", path) or {}
+        pod = alone(stateful_set, part(self._job(), "template", "spec"), _prefix_variables(settings))
         return self.make({"template": {"spec": pod}})
 
     def client(self, job: str, *, anonymous: bool = False) -> VaultClient:
         """Return a client for the test server, using its pod IP and Vault's hostname. Raises CannotObserve."""
         address = part(self._pod(job), "status").get("podIP")
         if not address:
-            why = f"{job} has no address yet"
-            raise CannotObserve("the restore test server", self._servers.place.name, why)
+            reason = f"{job} has no address yet"
+            raise CannotObserve("the restore test server", self._servers.place.name, reason)
         return self._servers.client_at(address, anonymous=anonymous)
 
     def restore(self, job: str, place: Vantage, snapshot: Snapshot) -> None:
         """Initialize the test server, and replace its data with a snapshot. Raises CannotObserve."""
-        seal = _answer(self._servers.client(anonymous=True), place, lambda api: api.sys.read_seal_status())
-        token = initialized(replace(self.client(job, anonymous=True), timeout=_INITIALIZED), place, seal)
-        retry_cleanup(lambda: self._leads(job), "the restore test server is active")
-        done = place.run(
+        seal = _call_vault(
+            self._servers.client(anonymous=True), place, lambda api: api.sys.read_seal_status()
+        )
+        token = initialized(
+            replace(self.client(job, anonymous=True), timeout=_INIT_TIMEOUT_SECONDS), place, seal
+        )
+        retry_cleanup(lambda: self._require_active(job), "the restore test server is active")
+        process = place.run(
             ["/bin/sh", "-c", _VAULT, "drill", snapshot.file],
             timeout=120.0,
             stdin=f"{token.reveal()}\n".encode(),
         )
-        if done.returncode:
-            raise NotRestored("a restored Vault", place.name, str(done))
+        if process.returncode:
+            raise NotRestored("a restored Vault", place.name, str(process))
 
-    def _leads(self, job: str) -> None:
+    def _require_active(self, job: str) -> None:
         """Raise CannotObserve unless the server is active. It responds before then, but rejects snapshots."""
-        now = vault.member(self.client(job, anonymous=True), job)
-        if not isinstance(now, vault.Member) or now.state is not vault.State.ACTIVE:
-            raise CannotObserve("a new Vault", self._servers.place.name, str(now))
+        member = vault.member(self.client(job, anonymous=True), job)
+        if not isinstance(member, vault.Member) or member.state is not vault.State.ACTIVE:
+            raise CannotObserve("a new Vault", self._servers.place.name, str(member))
 
 
 def initialized(client: VaultClient, place: Vantage, seal: JsonObject) -> Secret:
@@ -249,17 +259,19 @@ def initialized(client: VaultClient, place: Vantage, seal: JsonObject) -> Secret
     shamir = seal.get("type") == _SHAMIR
     # Other seal types keep their key outside Vault and return only recovery keys.
     shares = {"secret_shares": seal["n"], "secret_threshold": seal["t"]} if shamir else _RECOVERY
-    made = _answer(client, place, lambda api: api.sys.initialize(**shares))
-    token = Secret("the restore test's root token", str(made["root_token"]))
-    keys = [*(made.get("keys_base64") or ()), *(made.get("recovery_keys_base64") or ())]
-    known = [Secret(f"the restore test's key {number}", str(key)) for number, key in enumerate(keys)]
+    init_response = _call_vault(client, place, lambda api: api.sys.initialize(**shares))
+    token = Secret("the restore test's root token", str(init_response["root_token"]))
+    keys = [*(init_response.get("keys_base64") or ()), *(init_response.get("recovery_keys_base64") or ())]
+    key_secrets = [Secret(f"the restore test's key {number}", str(key)) for number, key in enumerate(keys)]
     if shamir:
-        _answer(client, place, lambda api: api.sys.submit_unseal_keys([key.reveal() for key in known]))
+        _call_vault(
+            client, place, lambda api: api.sys.submit_unseal_keys([key.reveal() for key in key_secrets])
+        )
     return token
 
 
-def _answer(client: VaultClient, place: Vantage, call: Callable[[Any], Any]) -> JsonObject:
-    said = vault.ask(client, call)
-    if isinstance(said, NetworkFailure):
-        raise CannotObserve("a new Vault", place.name, str(said))
-    return cast("JsonObject", said)
+def _call_vault(client: VaultClient, place: Vantage, call: Callable[[Any], Any]) -> JsonObject:
+    response = vault.ask(client, call)
+    if isinstance(response, NetworkFailure):
+        raise CannotObserve("a new Vault", place.name, str(response))
+    return cast("JsonObject", response)

@@ -13,40 +13,42 @@ from clusterspec.resources.drills import Drill, idle
 from clusterspec.resources.run import Run
 
 _SOURCE = re.compile(r"\b(?:sync|copy)\s+(?:-\S+\s+)*[\"']?([\w.-]+:[^\s\"']*)")
-_SECONDS = 120.0
+_TIMEOUT_SECONDS = 120.0
 
 
 def source(cron_job: JsonObject) -> str:
     """Return the remote folder that rclone copies to a volume, such as "drive:"; "" if the CronJob does not."""
     pod = part(cron_job, "spec", "jobTemplate", "spec", "template", "spec")
     for container in parts(pod, "containers")[:1]:
-        words = " ".join((*(container.get("command") or ()), *(container.get("args") or ())))
+        command_line = " ".join((*(container.get("command") or ()), *(container.get("args") or ())))
         if (
-            "rclone" in f"{container.get('image')} {words}"
-            and _folders(pod)
-            and (found := _SOURCE.search(words))
+            "rclone" in f"{container.get('image')} {command_line}"
+            and _list_persistent_mounts(pod)
+            and (match := _SOURCE.search(command_line))
         ):
-            return found[1]
+            return match[1]
     return ""
 
 
 def find(api: Api) -> JsonObject | None:
     """Return the rclone CronJob whose name or remote contains "drive". Raises CannotObserve."""
-    every = api.list("the CronJobs", "/apis/batch/v1/cronjobs")
-    named = (
-        one
-        for one in every
-        if (remote := source(one)) and "drive" in f"{one['metadata']['name']} {remote}".lower()
+    cron_jobs = api.list("the CronJobs", "/apis/batch/v1/cronjobs")
+    candidates = (
+        cron_job
+        for cron_job in cron_jobs
+        if (remote := source(cron_job)) and "drive" in f"{cron_job['metadata']['name']} {remote}".lower()
     )
-    return next(named, None)
+    return next(candidates, None)
 
 
-def _folders(pod: JsonObject) -> list[str]:
-    kept = {each["name"] for each in parts(pod, "volumes") if {"persistentVolumeClaim", "nfs"} & each.keys()}
+def _list_persistent_mounts(pod: JsonObject) -> list[str]:
+    persistent_volumes = {
+        volume["name"] for volume in parts(pod, "volumes") if {"persistentVolumeClaim", "nfs"} & volume.keys()
+    }
     return [
-        each["mountPath"]
-        for each in parts(parts(pod, "containers")[0], "volumeMounts")
-        if each["name"] in kept
+        mount["mountPath"]
+        for mount in parts(parts(pod, "containers")[0], "volumeMounts")
+        if mount["name"] in persistent_volumes
     ]
 
 
@@ -59,23 +61,23 @@ class DriveBackup(Drill):
         self._spec = part(cron_job, "spec", "jobTemplate", "spec")
         remote = source(cron_job)
         self._remote = remote if remote.endswith((":", "/")) else f"{remote}/"
-        self._folders = _folders(part(self._spec, "template", "spec"))
+        self._folders = _list_persistent_mounts(part(self._spec, "template", "spec"))
         self._idle = ""
 
     def put(self, text: str) -> None:
         """Start the idle pod, and upload the test file to the Drive. Raises CannotObserve."""
         self._idle = self.make({"template": {"spec": idle(part(self._spec, "template", "spec"))}})
         eventually(
-            lambda: self._in(self._idle, "echo"),
+            lambda: self._run_in_pod(self._idle, "echo"),
             bool,
             expected="a pod with the backup's settings runs",
             timeouts=self._target.inventory.patience["volume_mounted"],
         )
-        self._in(self._idle, "rclone", "rcat", self._remote + self._idle, stdin=text.encode())
+        self._run_in_pod(self._idle, "rclone", "rcat", self._remote + self._idle, stdin=text.encode())
 
     def delete(self) -> None:
         """Delete the file in the Drive. Raises CannotObserve."""
-        self._in(self._idle, "rclone", "deletefile", self._remote + self._idle)
+        self._run_in_pod(self._idle, "rclone", "deletefile", self._remote + self._idle)
 
     def take(self) -> str:
         """Start the backup on the node where its volume is currently mounted; return the name of the Job."""
@@ -87,30 +89,36 @@ class DriveBackup(Drill):
 
     def state(self, job: str) -> str:
         """Return "Complete", "Failed" or "running". Raises CannotObserve."""
-        found = self._api.get(f"the Job {job}", f"{self._jobs}/{job}") or {}
-        true = {each["type"] for each in parts(found, "status", "conditions") if each["status"] == "True"}
-        return next(iter(true & {"Complete", "Failed"}), "running")
+        job_object = self._api.get(f"the Job {job}", f"{self._jobs}/{job}") or {}
+        true_conditions = {
+            condition["type"]
+            for condition in parts(job_object, "status", "conditions")
+            if condition["status"] == "True"
+        }
+        return next(iter(true_conditions & {"Complete", "Failed"}), "running")
 
     def copies(self) -> tuple[str, ...]:
         """Return the text of each copy of the file on the volume. Raises CannotObserve."""
-        return tuple(self._on_copies(self._idle, "cat").splitlines())
+        return tuple(self._run_on_copies(self._idle, "cat").splitlines())
 
-    def _on_copies(self, job: str, program: str) -> str:
+    def _run_on_copies(self, job: str, program: str) -> str:
         unreadable = ("-name", "lost+found", "-prune", "-o")
-        return self._in(
+        return self._run_in_pod(
             job, "find", *self._folders, *unreadable, "-name", f"{job}*", "-exec", program, "{}", ";"
         )
 
-    def _in(self, job: str, *argv: str, stdin: bytes | None = None) -> str:
-        if (place := self.place(job)) is None:
+    def _run_in_pod(self, job: str, *argv: str, stdin: bytes | None = None) -> str:
+        if (vantage := self.place(job)) is None:
             raise CannotObserve("the Drive", self._api.vantage.name, f"the pod of {job} is not running")
-        if (done := place.run(argv, stdin=stdin, timeout=_SECONDS)).returncode:
-            raise CannotObserve("the Drive", place.name, str(done))
-        return done.stdout
+        if (process := vantage.run(argv, stdin=stdin, timeout=_TIMEOUT_SECONDS)).returncode:
+            raise CannotObserve("the Drive", vantage.name, str(process))
+        return process.stdout
 
     def _take_away(self, name: str) -> None:
-        if place := self.place(name):
+        if vantage := self.place(name):
             # The exit status is ignored, because the scenario may have deleted the file already.
-            place.run(["rclone", "deletefile", "--retries=1", self._remote + name], timeout=_SECONDS)
-            self._on_copies(name, "rm")
+            vantage.run(
+                ["rclone", "deletefile", "--retries=1", self._remote + name], timeout=_TIMEOUT_SECONDS
+            )
+            self._run_on_copies(name, "rm")
         super()._take_away(name)

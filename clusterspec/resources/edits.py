@@ -28,13 +28,15 @@ class OwnerEdits(Named[None]):
     def make(self, key: str) -> None:
         """Change the label on one object. `key` is a `probes.gitops.flux.object_key`. Raises CannotObserve."""
         self._original[key] = ownership.owner(self._api, key).rpartition("/")[2]
-        self._write(self._note(key), self.run.new_name())
+        self._set_label(self._note(key), self.run.new_name())
 
     def _take_away(self, name: str) -> None:
         if ownership.owner(self._api, name).rpartition("/")[2] != self._original[name]:
-            self._write(name, self._original[name])
+            self._set_label(name, self._original[name])
 
-    def _write(self, key: str, value: str) -> None:
-        what, path = f"the label {OWNER} of {key}", ownership.place(self._api, key)
+    def _set_label(self, key: str, value: str) -> None:
+        subject, path = f"the label {OWNER} of {key}", ownership.place(self._api, key)
         patch = {"metadata": {"labels": {OWNER: value}}}
-        objects.must_be_taken(self._api, objects.answer(self._api, "PATCH", path, what, patch, _MERGE), what)
+        objects.must_be_taken(
+            self._api, objects.answer(self._api, "PATCH", path, subject, patch, _MERGE), subject
+        )

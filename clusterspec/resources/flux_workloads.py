@@ -40,20 +40,20 @@ def stopped(api: Api, namespace: str, name: str, timeouts: Timeouts) -> Generato
         _reconcile(api, deployment)
     eventually(
         lambda: kubernetes.deployment(api, namespace, name),
-        lambda found: found is not None and found.current and 0 < found.desired == found.ready,
+        lambda workload: workload is not None and workload.current and 0 < workload.desired == workload.ready,
         expected=f"{namespace}/{name} runs again",
         timeouts=timeouts,
     )
 
 
-def _reconcile(api: Api, applied: JsonObject) -> None:
+def _reconcile(api: Api, resource: JsonObject) -> None:
     """Ask Flux to apply the Kustomization of this object now."""
-    labels = part(applied, "metadata", "labels")
+    labels = part(resource, "metadata", "labels")
     kustomizations = f"/apis/kustomize.{GROUP}/v1/namespaces/{labels[OWNER_SPACE]}/kustomizations"
-    asked = {"reconcile.fluxcd.io/requestedAt": datetime.now(UTC).isoformat()}
-    _patch(api, f"{kustomizations}/{labels[OWNER]}", {"metadata": {"annotations": asked}})
+    annotations = {"reconcile.fluxcd.io/requestedAt": datetime.now(UTC).isoformat()}
+    _patch(api, f"{kustomizations}/{labels[OWNER]}", {"metadata": {"annotations": annotations}})
 
 
 def _patch(api: Api, path: str, patch: JsonObject) -> None:
-    what = f"a change of {path}"
-    objects.must_be_taken(api, objects.answer(api, "PATCH", path, what, patch, _MERGE), what)
+    subject = f"a change of {path}"
+    objects.must_be_taken(api, objects.answer(api, "PATCH", path, subject, patch, _MERGE), subject)

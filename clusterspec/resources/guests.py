@@ -12,14 +12,16 @@ from clusterspec.resources.base import Named
 from clusterspec.resources.run import Run
 
 _FOLDERS = "/tmp"  # noqa: S108 - mkdir fails if the name exists
-_LONGEST = 1800
-_STARTS = Timeouts(within=60.0, every=1.0)
+_MAX_RUNTIME_SECONDS = 1800
+_STARTUP_TIMEOUTS = Timeouts(within=60.0, every=1.0)
 _ENTER = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
 # The log is private because other users can traverse the directory and it may contain a generated password.
-_START = f'(umask 077; : >log); setsid timeout {_LONGEST} "$@" >log 2>&1 </dev/null & echo $! >pid'
+_START = (
+    f'(umask 077; : >log); setsid timeout {_MAX_RUNTIME_SECONDS} "$@" >log 2>&1 </dev/null & echo $! >pid'
+)
 # Also check the working directory, because the PID may have been reused.
-_RUNS = '[ -f pid ] && [ "/proc/$(cat pid)/cwd" -ef . ]'
-_STOP = f'if {_RUNS}; then kill "$(cat pid)"; fi; while {_RUNS}; do sleep 0.1; done'
+_IS_RUNNING = '[ -f pid ] && [ "/proc/$(cat pid)/cwd" -ef . ]'
+_STOP = f'if {_IS_RUNNING}; then kill "$(cat pid)"; fi; while {_IS_RUNNING}; do sleep 0.1; done'
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,18 +55,18 @@ class Guest:
 
     def must_run(self) -> None:
         """Raise CannotObserve with the last lines of the log if the program has exited."""
-        self.shell(f"{_RUNS} || {{ tail -n 3 log >&2; exit 1; }}")
+        self.shell(f"{_IS_RUNNING} || {{ tail -n 3 log >&2; exit 1; }}")
 
     def wait(self, expected: str, attempt: Callable[[], object]) -> None:
         """Retry `attempt` until it succeeds while the program is running."""
-        eventually(lambda: (self.must_run(), attempt()), bool, expected=expected, timeouts=_STARTS)
+        eventually(lambda: (self.must_run(), attempt()), bool, expected=expected, timeouts=_STARTUP_TIMEOUTS)
 
     def shell(self, script: str, *arguments: str, stdin: bytes | None = None) -> str:
         """Return the output of a script that runs in the folder."""
-        done = self.machine.run(["sh", "-c", _ENTER + script, self.folder, *arguments], stdin=stdin)
-        if done.returncode:
-            raise CannotObserve(self.program, self.machine.name, done.stderr.strip() or "a command failed")
-        return done.stdout
+        process = self.machine.run(["sh", "-c", _ENTER + script, self.folder, *arguments], stdin=stdin)
+        if process.returncode:
+            raise CannotObserve(self.program, self.machine.name, process.stderr.strip() or "a command failed")
+        return process.stdout
 
 
 class Guests(Named[Guest]):
@@ -79,8 +81,8 @@ class Guests(Named[Guest]):
     def make(self, program: str) -> Guest:
         """Create a directory for a program in PATH or ~/.local/bin. Raises CannotObserve if it is not installed."""
         guest = Guest(self.machine, self._note(self.run.new_name()), program)
-        if (done := self.machine.run(["mkdir", "-m", "711", guest.folder])).returncode:
-            raise CannotObserve(program, self.machine.name, str(done))
+        if (process := self.machine.run(["mkdir", "-m", "711", guest.folder])).returncode:
+            raise CannotObserve(program, self.machine.name, str(process))
         guest.shell('command -v "$1" || { echo "it is not installed there" >&2; exit 1; }', program)
         return guest
 

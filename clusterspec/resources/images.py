@@ -43,10 +43,10 @@ SHARED, IMAGE = "clusterspec", "pushed"
 _OCI = "application/vnd.oci.image"
 _MANIFEST = f"{_OCI}.manifest.v1+json"
 _HARBOR = "/api/v2.0"
-_SECONDS = 60.0
+_TIMEOUT_SECONDS = 60.0
 _REMOVED = (HTTPStatus.OK, HTTPStatus.ACCEPTED, HTTPStatus.NOT_FOUND)
 _FORBIDDEN = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.METHOD_NOT_ALLOWED)
-_CURES: Mapping[int, str] = {
+_ADVICE_BY_STATUS: Mapping[int, str] = {
     HTTPStatus.REQUEST_ENTITY_TOO_LARGE: 'set `nginx.ingress.kubernetes.io/proxy-body-size: "0"` on its Ingress',
     HTTPStatus.METHOD_NOT_ALLOWED: "push to a registry that accepts writes; this one is read-only or only a cache",
 }
@@ -57,17 +57,17 @@ def digest(content: bytes) -> str:
     return f"sha256:{hashlib.sha256(content).hexdigest()}"
 
 
-def _layer(megabytes: int) -> bytes:
+def _build_layer(megabytes: int) -> bytes:
     """Return a reproducible tar archive that contains one incompressible file."""
-    content, packed = hashlib.shake_128(b"clusterspec").digest(megabytes * 1_000_000), io.BytesIO()
-    with tarfile.open(fileobj=packed, mode="w") as tar:
+    content, buffer = hashlib.shake_128(b"clusterspec").digest(megabytes * 1_000_000), io.BytesIO()
+    with tarfile.open(fileobj=buffer, mode="w") as tar:
         file = tarfile.TarInfo("random")
         file.size = len(content)
         tar.addfile(file, io.BytesIO(content))
-    return packed.getvalue()
+    return buffer.getvalue()
 
 
-def _described(kind: str, content: bytes) -> dict[str, object]:
+def _build_descriptor(kind: str, content: bytes) -> dict[str, object]:
     return {"mediaType": f"{_OCI}.{kind}", "digest": digest(content), "size": len(content)}
 
 
@@ -86,22 +86,22 @@ class Images(Named[str]):
 
     @cached_property
     def _is_harbor(self) -> bool:
-        about = http.get(self._vantage, f"{self._origin}{_HARBOR}/systeminfo", verify=self._roots)
-        if isinstance(about, NetworkFailure) or about.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            raise CannotObserve(f"the registry {self._host}", self._vantage.name, str(about))
-        return "auth_mode" in (parsed(about.body) or {})
+        system_info = http.get(self._vantage, f"{self._origin}{_HARBOR}/systeminfo", verify=self._roots)
+        if isinstance(system_info, NetworkFailure) or system_info.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+            raise CannotObserve(f"the registry {self._host}", self._vantage.name, str(system_info))
+        return "auth_mode" in (parsed(system_info.body) or {})
 
     def make(self, megabytes: int, architecture: str) -> str:
         """Push an image, and return its reference by digest. Raises Found if it is rejected, or CannotObserve."""
         harbor, name = self._is_harbor, self.run.new_name()
-        repository, layer = f"{name if harbor else SHARED}/{IMAGE}", _layer(megabytes)
+        repository, layer = f"{name if harbor else SHARED}/{IMAGE}", _build_layer(megabytes)
         blob, rootfs = gzip.compress(layer, 0, mtime=0), {"type": "layers", "diff_ids": [digest(layer)]}
         # The label makes the image unique, so no node has it cached.
-        about = {"architecture": architecture, "os": "linux", "config": {"Labels": {"run": name}}}
-        config = json.dumps({**about, "rootfs": rootfs}).encode()
+        image_config = {"architecture": architecture, "os": "linux", "config": {"Labels": {"run": name}}}
+        config = json.dumps({**image_config, "rootfs": rootfs}).encode()
         parts = {
-            "config": _described("config.v1+json", config),
-            "layers": [_described("layer.v1.tar+gzip", blob)],
+            "config": _build_descriptor("config.v1+json", config),
+            "layers": [_build_descriptor("layer.v1.tar+gzip", blob)],
         }
         manifest = json.dumps({"schemaVersion": 2, "mediaType": _MANIFEST, **parts}).encode()
         if harbor:
@@ -109,11 +109,11 @@ class Images(Named[str]):
             self._push("POST", f"{_HARBOR}/projects", project.encode(), "application/json")
         for content in (blob, config):
             # Use only the path of the upload location, so that the password is never sent to another host.
-            place = urlsplit(
+            upload_url = urlsplit(
                 self._push("POST", f"/v2/{repository}/blobs/uploads/").headers.get("location", "")
             )
-            query = "&".join(filter(None, (place.query, f"digest={digest(content)}")))
-            self._push("PUT", f"{place.path}?{query}", content)
+            query = "&".join(filter(None, (upload_url.query, f"digest={digest(content)}")))
+            self._push("PUT", f"{upload_url.path}?{query}", content)
         self._push(
             "PUT", f"/v2/{repository}/manifests/{name if harbor else self._note(name)}", manifest, _MANIFEST
         )
@@ -125,29 +125,35 @@ class Images(Named[str]):
         reply = self._send(method, path, body, {"Content-Type": kind})
         if isinstance(reply, Response) and reply.status in {HTTPStatus.CREATED, HTTPStatus.ACCEPTED}:
             return reply
-        said, status = f"{method} {path.partition('?')[0]}: {reply}", getattr(reply, "status", 0)
+        message, status = f"{method} {path.partition('?')[0]}: {reply}", getattr(reply, "status", 0)
         if status == HTTPStatus.UNAUTHORIZED:
-            raise Denied(f"a push to {self._host}", self._vantage.name, said)
-        cure = _CURES.get(status, "check the registry's log and the request size limit of its Ingress")
-        raise Found([Finding.of(PUSH_REFUSED, Ref("Registry", "", self._host), said, remediation=cure)])
+            raise Denied(f"a push to {self._host}", self._vantage.name, message)
+        advice = _ADVICE_BY_STATUS.get(
+            status, "check the registry's log and the request size limit of its Ingress"
+        )
+        raise Found([Finding.of(PUSH_REFUSED, Ref("Registry", "", self._host), message, remediation=advice)])
 
     def _found(self) -> Iterable[str]:
         if self._is_harbor:
-            projects = self._ask("GET", f"{_HARBOR}/projects?name={PREFIX}&page_size=100", (HTTPStatus.OK,))
-            return [str(each["name"]) for each in listed(projects.json() or [])]
-        tags = self._ask("GET", f"/v2/{SHARED}/{IMAGE}/tags/list", _REMOVED)
+            projects = self._request_expecting(
+                "GET", f"{_HARBOR}/projects?name={PREFIX}&page_size=100", (HTTPStatus.OK,)
+            )
+            return [str(project["name"]) for project in listed(projects.json() or [])]
+        tags = self._request_expecting("GET", f"/v2/{SHARED}/{IMAGE}/tags/list", _REMOVED)
         return (parsed(tags.body) or {}).get("tags") or ()
 
     def _take_away(self, name: str) -> None:
         if self._is_harbor:
             for path in (f"{name}/repositories/{IMAGE}", name):
-                self._ask("DELETE", f"{_HARBOR}/projects/{path}", _REMOVED)
+                self._request_expecting("DELETE", f"{_HARBOR}/projects/{path}", _REMOVED)
             return
         manifests = f"/v2/{SHARED}/{IMAGE}/manifests"
-        if (found := self._ask("GET", f"{manifests}/{name}", _REMOVED)).status == HTTPStatus.OK:
-            self._ask("DELETE", f"{manifests}/{digest(found.body)}", _REMOVED)
+        if (
+            manifest := self._request_expecting("GET", f"{manifests}/{name}", _REMOVED)
+        ).status == HTTPStatus.OK:
+            self._request_expecting("DELETE", f"{manifests}/{digest(manifest.body)}", _REMOVED)
 
-    def _ask(self, method: str, path: str, expected: Collection[int]) -> Response:
+    def _request_expecting(self, method: str, path: str, expected: Collection[int]) -> Response:
         reply = self._send(method, path, None, {"Accept": f"{_MANIFEST}, application/json"})
         if isinstance(reply, Response) and reply.status in expected:
             return reply
@@ -157,8 +163,14 @@ class Images(Named[str]):
     def _send(
         self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]
     ) -> Response | NetworkFailure:
-        sent = {**headers, **(basic(self._administrator()) if self._is_harbor else {})}
+        all_headers = {**headers, **(basic(self._administrator()) if self._is_harbor else {})}
         url, verify = self._origin + path, self._roots
         return http.request(
-            self._vantage, method, url, verify=verify, headers=sent, body=body, timeout=_SECONDS
+            self._vantage,
+            method,
+            url,
+            verify=verify,
+            headers=all_headers,
+            body=body,
+            timeout=_TIMEOUT_SECONDS,
         )

@@ -12,8 +12,8 @@ from clusterspec.resources.run import Run
 from clusterspec.resources.vault import VaultServers
 
 ROOT = "clusterspec"
-_ABSENT = 404
-_OTHER_VERSION = "check-and-set parameter did not match"
+_NOT_FOUND = 404
+_VERSION_CONFLICT = "check-and-set parameter did not match"
 
 
 class ScratchKv:
@@ -29,24 +29,26 @@ class ScratchKv:
 
     def write(self, name: str, **values: str) -> int | NetworkFailure:
         """Write a new version of a secret; return its number."""
-        if first := self._folder not in self._made:
+        if is_first_write := self._folder not in self._made:
             self._made.append(self._folder)  # a write may succeed even if its response is lost
-        reply = self._written(name, values)
-        if first and isinstance(reply, VaultRefused):
+        reply = self._write_version(name, values)
+        if is_first_write and isinstance(reply, VaultRefused):
             self._made.remove(self._folder)  # with a sealed Vault, cleanup would retry until it times out
         if isinstance(reply, TimedOut):
             # A busy machine may respond late. Check-and-set prevents the retry from adding a second version.
-            known = self._versions.get(name, 0)
-            reply = self._written(name, values, known)
-            if isinstance(reply, VaultRefused) and _OTHER_VERSION in reply.reason:
-                reply = known + 1
+            last_version = self._versions.get(name, 0)
+            reply = self._write_version(name, values, last_version)
+            if isinstance(reply, VaultRefused) and _VERSION_CONFLICT in reply.reason:
+                reply = last_version + 1
         if isinstance(reply, int):
             self._versions[name] = reply
         return reply
 
-    def _written(self, name: str, values: dict[str, str], after: int | None = None) -> int | NetworkFailure:
+    def _write_version(
+        self, name: str, values: dict[str, str], after: int | None = None
+    ) -> int | NetworkFailure:
         """Write a secret. If `after` is set, Vault writes only if that is the current version."""
-        reply = _ask(self._servers, "create_or_update_secret", self.path(name), values, after)
+        reply = _call_kv_api(self._servers, "create_or_update_secret", self.path(name), values, after)
         return reply if isinstance(reply, NetworkFailure) else int(reply["data"]["version"])
 
 
@@ -64,32 +66,32 @@ class KvFolders(Named[ScratchKv]):
         return ScratchKv(self._servers, self.run.new_name(), self.made)
 
     def _found(self) -> list[str]:
-        return [each.strip("/") for each in self._listed(ROOT)]
+        return [key.strip("/") for key in self._list_keys(ROOT)]
 
     def _take_away(self, name: str) -> None:
         self._remove(f"{ROOT}/{name}")
 
     def _remove(self, path: str) -> None:
-        for name in self._listed(path):
+        for name in self._list_keys(path):
             if name.endswith("/"):
                 self._remove(f"{path}/{name.strip('/')}")
             else:
                 self._call("delete_metadata_and_all_versions", f"{path}/{name}")
 
-    def _listed(self, path: str) -> list[str]:
+    def _list_keys(self, path: str) -> list[str]:
         reply = self._call("list_secrets", path)
         return [] if reply is None else list(reply["data"]["keys"])
 
     def _call(self, method: str, path: str) -> Any:
-        reply = _ask(self._servers, method, path)
-        if isinstance(reply, VaultRefused) and reply.status == _ABSENT:
+        reply = _call_kv_api(self._servers, method, path)
+        if isinstance(reply, VaultRefused) and reply.status == _NOT_FOUND:
             return None
         if isinstance(reply, NetworkFailure):
             raise CannotObserve(f"the scenarios' secrets ({method})", self._servers.place.name, str(reply))
         return reply
 
 
-def _ask(servers: VaultServers, method: str, *arguments: object) -> Any:
+def _call_kv_api(servers: VaultServers, method: str, *arguments: object) -> Any:
     return vault.ask(
         servers.client(),
         lambda client: getattr(client.secrets.kv.v2, method)(*arguments, mount_point=servers.engine),

@@ -16,7 +16,7 @@ from clusterspec.resources.run import OLD, PREFIX, Run
 EVERY, LASTS = 60.0, 600
 """The renewal interval and the duration of the Lease, in seconds."""
 _PATH = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
-_WHAT = "the Leases of runs"
+_SUBJECT = "the Leases of runs"
 RIGHTS = tuple(
     Right(verb, "leases.coordination.k8s.io", "default") for verb in ("create", "delete", "list", "patch")
 )
@@ -49,20 +49,21 @@ class RunLease:
     def is_renewed(self, nonce: str) -> bool:
         """Tell whether a process of another run renews its Lease. Raises CannotObserve."""
         return any(
-            part(one, "metadata", "labels")[objects.RUN].endswith(f"-{nonce}") and _age(one) < LASTS
-            for one in self._listed()
+            part(lease, "metadata", "labels")[objects.RUN].endswith(f"-{nonce}")
+            and _get_age_seconds(lease) < LASTS
+            for lease in self._list_leases()
         )
 
     def sweep(self) -> None:
         """Remove the Leases of killed runs. Raises CannotObserve."""
-        for one in self._listed():
-            if _age(one) > OLD:
+        for lease in self._list_leases():
+            if _get_age_seconds(lease) > OLD:
                 objects.delete(
-                    self._api(), f"{_PATH}/{one['metadata']['name']}", "the removal of an old Lease"
+                    self._api(), f"{_PATH}/{lease['metadata']['name']}", "the removal of an old Lease"
                 )
 
-    def _listed(self) -> list[JsonObject]:
-        return self._api().list(_WHAT, _PATH, labelSelector=objects.SELECTOR)
+    def _list_leases(self) -> list[JsonObject]:
+        return self._api().list(_SUBJECT, _PATH, labelSelector=objects.SELECTOR)
 
     def _renew(self) -> None:
         while not self._ended.is_set():
@@ -82,7 +83,7 @@ class RunLease:
         objects.apply(self._api(), self._path, "the run's Lease", lease)
 
 
-def _age(lease: JsonObject) -> float:
+def _get_age_seconds(lease: JsonObject) -> float:
     """Return the number of seconds since the Lease was last renewed."""
     renewed = datetime.fromisoformat(part(lease, "spec")["renewTime"])
     return (datetime.now(UTC) - renewed) / timedelta(seconds=1)

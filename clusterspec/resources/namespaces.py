@@ -51,22 +51,24 @@ class Scratch:
             CannotObserve: the API refused an object; with its message.
 
         """
-        for document in self._rendered(manifest, values):
+        for document in self._render_template(manifest, values):
             self.create(document)
 
     def apply_in(self, namespace: str, manifest: str, **values: object) -> None:
         """Apply a template in another namespace. The objects are owned by this namespace and deleted with it."""
-        for document in self._rendered(manifest, values):
+        for document in self._render_template(manifest, values):
             self.create_in(namespace, document)
 
     def create_in(self, namespace: str, document: dict[str, Any]) -> None:
         """Create or change one object in another namespace, as ``apply_in``."""
-        own = self._api.get(f"the namespace {self.namespace}", f"{_NAMESPACES}/{self.namespace}") or {}
+        own_namespace = (
+            self._api.get(f"the namespace {self.namespace}", f"{_NAMESPACES}/{self.namespace}") or {}
+        )
         owner = {
             "apiVersion": "v1",
             "kind": "Namespace",
             "name": self.namespace,
-            "uid": own["metadata"]["uid"],
+            "uid": own_namespace["metadata"]["uid"],
         }
         document["metadata"]["ownerReferences"] = [owner]
         self._create(document, namespace)
@@ -76,17 +78,17 @@ class Scratch:
 
         `discard_volumes` copies the labels to its volumes. Raises CannotObserve.
         """
-        what, kind = f"marking the namespace {self.namespace}", "application/merge-patch+json"
+        action, kind = f"marking the namespace {self.namespace}", "application/merge-patch+json"
         patch = {"metadata": {"labels": dict(labels), "annotations": dict(annotations)}}
-        reply = objects.answer(self._api, "PATCH", f"{_NAMESPACES}/{self.namespace}", what, patch, kind)
-        objects.must_be_taken(self._api, reply, what)
+        reply = objects.answer(self._api, "PATCH", f"{_NAMESPACES}/{self.namespace}", action, patch, kind)
+        objects.must_be_taken(self._api, reply, action)
         self._marks |= labels
 
     def discard_volumes(self) -> None:
         """Set the reclaim policy of this namespace's PersistentVolumes to Delete. Raises CannotObserve."""
         volumes.discard(self._api, lambda namespace: namespace == self.namespace, self._marks)
 
-    def _rendered(self, manifest: str, values: Mapping[str, object]) -> Iterator[dict[str, Any]]:
+    def _render_template(self, manifest: str, values: Mapping[str, object]) -> Iterator[dict[str, Any]]:
         return filter(None, yaml.safe_load_all(self._templates.get_template(manifest).render(values)))
 
     def create(self, document: dict[str, Any]) -> None:
@@ -100,38 +102,42 @@ class Scratch:
         metadata = document.setdefault("metadata", {})
         metadata["labels"] = {**(metadata.get("labels") or {}), **self._labels}
         kind, name = document["kind"], metadata["name"]
-        collection = self._collection(document["apiVersion"], kind)
+        collection = self._get_collection_path(document["apiVersion"], kind)
         path = f"{collection.replace(f'/{self.namespace}/', f'/{namespace}/')}/{name}"
         query = f"?fieldManager={objects.MANAGER}&force=true"
         self._applied_paths[kind.lower(), name] = path
-        what, content = f"applying {kind} {name}", "application/apply-patch+yaml"
+        action, content_type = f"applying {kind} {name}", "application/apply-patch+yaml"
 
-        def ask() -> BaseHTTPResponse:
-            return objects.answer(self._api, "PATCH", path + query, what, document, content)
+        def send_patch() -> BaseHTTPResponse:
+            return objects.answer(self._api, "PATCH", path + query, action, document, content_type)
 
-        expected = f"the API responds to {what}"
-        reply = eventually(ask, lambda _: True, expected=expected, timeouts=TAKEN, progress=self._progress)
-        objects.must_be_taken(self._api, reply, what)
+        expected = f"the API responds to {action}"
+        reply = eventually(
+            send_patch, lambda _: True, expected=expected, timeouts=TAKEN, progress=self._progress
+        )
+        objects.must_be_taken(self._api, reply, action)
 
     def delete(self, kind: str, name: str) -> None:
         """Delete a previously applied object, ignoring a missing one. `kind` is case-insensitive."""
         path = self._applied_paths.get((kind.lower(), name))
         if path is None:
-            made = ", ".join(f"{kind} {name}" for kind, name in self._applied_paths)
-            raise LookupError(f"no {kind} {name} was applied here; there are: {made}")
+            applied = ", ".join(f"{kind} {name}" for kind, name in self._applied_paths)
+            raise LookupError(f"no {kind} {name} was applied here; there are: {applied}")
         objects.delete(self._api, path, f"removing {kind} {name}")
 
-    def _collection(self, version: str, kind: str) -> str:
+    def _get_collection_path(self, version: str, kind: str) -> str:
         """Return the path of a kind's collection, from the API's discovery."""
         base = f"/apis/{version}" if "/" in version else f"/api/{version}"
         if (version, kind) not in self._collection_paths:
-            found = self._api.get(f"the kinds of {version}", base) or {}
-            for each in found.get("resources", []):
-                if "/" not in each["name"]:
-                    place = f"/namespaces/{self.namespace}" if each["namespaced"] else ""
-                    self._collection_paths[version, each["kind"]] = f"{base}{place}/{each['name']}"
+            discovery = self._api.get(f"the kinds of {version}", base) or {}
+            for resource in discovery.get("resources", []):
+                if "/" not in resource["name"]:
+                    scope = f"/namespaces/{self.namespace}" if resource["namespaced"] else ""
+                    self._collection_paths[version, resource["kind"]] = f"{base}{scope}/{resource['name']}"
         if (version, kind) not in self._collection_paths:
-            raise CannotObserve(f"a {kind}", self._api.vantage.name, f"the API does not serve this kind in {version}")
+            raise CannotObserve(
+                f"a {kind}", self._api.vantage.name, f"the API does not serve this kind in {version}"
+            )
         return self._collection_paths[version, kind]
 
 
@@ -167,10 +173,10 @@ class Namespaces(Named[Scratch]):
 
         """
         name = self._note(self.run.new_name())
-        made = Scratch(self._api, name, objects.labels(self.run), self._templates, self._progress)
+        scratch = Scratch(self._api, name, objects.labels(self.run), self._templates, self._progress)
         # The baseline pod security standard forbids the sysctls that some scenarios set.
         metadata = {"name": name, "labels": {"pod-security.kubernetes.io/enforce": "privileged"}}
-        made.create({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
+        scratch.create({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
         expected, path = (
             f"the namespace {name} has its default service account",
             f"{_NAMESPACES}/{name}/serviceaccounts/default",
@@ -178,22 +184,28 @@ class Namespaces(Named[Scratch]):
         retry_cleanup(
             lambda: self._api.get(expected, path), expected, self._progress, self._settles or SETTLED
         )
-        return made
+        return scratch
 
     def being_removed(self) -> list[str]:
         """Return this run's namespaces and volumes that are still being deleted. Raises CannotObserve.
 
         Other runs' namespaces are ignored, because they may be stuck permanently.
         """
-        every = self._api.list("the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR)
-        ending = [each["metadata"]["name"] for each in every if each["metadata"].get("deletionTimestamp")]
-        return [*filter(self.run.has_named, ending), *volumes.being_deleted(self._api, self.run)]
+        namespaces = self._api.list("the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR)
+        terminating = [
+            namespace["metadata"]["name"]
+            for namespace in namespaces
+            if namespace["metadata"].get("deletionTimestamp")
+        ]
+        return [*filter(self.run.has_named, terminating), *volumes.being_deleted(self._api, self.run)]
 
     def _found(self) -> Iterator[str]:
-        for each in self._api.list("the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR):
+        for namespace in self._api.list(
+            "the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR
+        ):
             # Skip those that are being deleted.
-            if not each["metadata"].get("deletionTimestamp"):
-                yield each["metadata"]["name"]
+            if not namespace["metadata"].get("deletionTimestamp"):
+                yield namespace["metadata"]["name"]
 
     def _take_away(self, name: str) -> None:
         objects.delete(self._api, f"{_NAMESPACES}/{name}", f"the removal of the namespace {name}")

@@ -12,14 +12,14 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.resources.run import Run
 
 MANAGER = "clusterspec"
-_OURS = "app.kubernetes.io/managed-by"
-SELECTOR = f"{_OURS}={MANAGER},{RUN}"
+_MANAGED_BY = "app.kubernetes.io/managed-by"
+SELECTOR = f"{_MANAGED_BY}={MANAGER},{RUN}"
 """Selects the objects that clusterspec created. The run label is needed because the platform may share the manager."""
 JSON = "application/json"
-_ABSENT = 404
+_NOT_FOUND = 404
 _DENIALS = (401, 403)
 _OK = range(200, 300)
-_NOT_NOW = range(500, 600)
+_SERVER_ERRORS = range(500, 600)
 """Temporary errors, such as the timeout of a webhook."""
 
 
@@ -29,7 +29,7 @@ class Denied(CannotObserve):
 
 def labels(run: Run) -> dict[str, str]:
     """Return the labels of a run's objects."""
-    return {_OURS: MANAGER, RUN: run.id}
+    return {_MANAGED_BY: MANAGER, RUN: run.id}
 
 
 def answer(
@@ -39,21 +39,23 @@ def answer(
     reply = api.request(method, path, what=what, body=body, kind=content)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(what, api.vantage.name, str(reply))
-    if reply.status in _NOT_NOW:
+    if reply.status in _SERVER_ERRORS:
         raise CannotObserve(what, api.vantage.name, refusal(reply))
     return reply
 
 
-def must_be_taken(api: Api, reply: BaseHTTPResponse, what: str, *fine: int) -> None:
+def must_be_taken(api: Api, reply: BaseHTTPResponse, what: str, *allowed_statuses: int) -> None:
     """Raise CannotObserve or ``Denied`` unless the response is a success or has one of the allowed statuses."""
-    if reply.status not in {*_OK, *fine}:
-        kind = Denied if reply.status in _DENIALS else CannotObserve
-        raise kind(what, api.vantage.name, refusal(reply))
+    if reply.status not in {*_OK, *allowed_statuses}:
+        error_type = Denied if reply.status in _DENIALS else CannotObserve
+        raise error_type(what, api.vantage.name, refusal(reply))
 
 
-def send(api: Api, method: str, path: str, what: str, body: Mapping[str, Any], *fine: int) -> None:
+def send(
+    api: Api, method: str, path: str, what: str, body: Mapping[str, Any], *allowed_statuses: int
+) -> None:
     """Send a request that must succeed or return one of the allowed statuses. Raises CannotObserve."""
-    must_be_taken(api, answer(api, method, path, what, body), what, *fine)
+    must_be_taken(api, answer(api, method, path, what, body), what, *allowed_statuses)
 
 
 def apply(api: Api, path: str, what: str, document: Mapping[str, Any]) -> None:
@@ -65,4 +67,4 @@ def apply(api: Api, path: str, what: str, document: Mapping[str, Any]) -> None:
 
 def delete(api: Api, path: str, what: str) -> None:
     """Delete an object and its dependents, in the background. A missing one is ignored. Raises CannotObserve."""
-    send(api, "DELETE", path, what, {"propagationPolicy": "Background"}, _ABSENT)
+    send(api, "DELETE", path, what, {"propagationPolicy": "Background"}, _NOT_FOUND)

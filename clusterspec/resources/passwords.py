@@ -39,7 +39,7 @@ class Stored:
         return f"{self.property} of {self.mount}/{self.path}"
 
 
-def _name_in(password: str) -> str:
+def _extract_run_name(password: str) -> str:
     """Return the run name, which is the second-to-last part. This also fits earlier releases, which put it first."""
     return password.rpartition("_")[0].rpartition("_")[2]
 
@@ -61,8 +61,8 @@ class PasswordChange(Named[Secret]):
         """Write a new password, and return it. Raises CannotObserve."""
         values, version = self._read()
         if self._former in values:
-            why = f"the secret has the key {self._former} from another run; remove the key if that run has finished"
-            raise CannotObserve(f"a change of {self.stored}", self._servers.place.name, why)
+            reason = f"the secret has the key {self._former} from another run; remove the key if that run has finished"
+            raise CannotObserve(f"a change of {self.stored}", self._servers.place.name, reason)
         name = self._note(self.run.new_name())
         # Put the name in the middle: both ends of a secret are redacted everywhere, which would hide object names.
         value = "_".join((secrets.token_hex(12), name, secrets.token_hex(12)))
@@ -73,30 +73,35 @@ class PasswordChange(Named[Secret]):
 
     def _found(self) -> list[str]:
         values, _ = self._read()
-        return [_name_in(values[self.stored.property])] if self._former in values else []
+        return [_extract_run_name(values[self.stored.property])] if self._former in values else []
 
     def _take_away(self, name: str) -> None:
         values, version = self._read()
-        if self._former in values and _name_in(values[self.stored.property]) == name:
+        if self._former in values and _extract_run_name(values[self.stored.property]) == name:
             values[self.stored.property] = values.pop(self._former)
             self._write(values, version)
         self._refresh(None)
 
     def _read(self) -> tuple[dict[str, Any], int]:
-        found = self._ask("read_secret_version", raise_on_deleted_version=True)["data"]
-        if not isinstance(found["data"].get(self.stored.property), str):
-            raise CannotObserve(str(self.stored), self._servers.place.name, "the Vault secret has no string value under this key")
-        for key in {self.stored.property, self._former} & found["data"].keys():
-            sent.announce(str(self.stored), found["data"][key])
-        return found["data"], int(found["metadata"]["version"])
+        secret = self._call_kv_api("read_secret_version", raise_on_deleted_version=True)["data"]
+        if not isinstance(secret["data"].get(self.stored.property), str):
+            raise CannotObserve(
+                str(self.stored),
+                self._servers.place.name,
+                "the Vault secret has no string value under this key",
+            )
+        for key in {self.stored.property, self._former} & secret["data"].keys():
+            sent.announce(str(self.stored), secret["data"][key])
+        return secret["data"], int(secret["metadata"]["version"])
 
     def _write(self, values: dict[str, Any], version: int) -> None:
-        self._ask("create_or_update_secret", secret=values, cas=version)
+        self._call_kv_api("create_or_update_secret", secret=values, cas=version)
 
-    def _ask(self, method: str, **options: object) -> Any:
-        place = {"mount_point": self.stored.mount, "path": self.stored.path}
+    def _call_kv_api(self, method: str, **options: object) -> Any:
+        location = {"mount_point": self.stored.mount, "path": self.stored.path}
         reply = vault.ask(
-            self._servers.client(), lambda client: getattr(client.secrets.kv.v2, method)(**place, **options)
+            self._servers.client(),
+            lambda client: getattr(client.secrets.kv.v2, method)(**location, **options),
         )
         if isinstance(reply, NetworkFailure):
             raise CannotObserve(f"{self.stored} ({method})", self._servers.place.name, str(reply))
@@ -105,5 +110,5 @@ class PasswordChange(Named[Secret]):
     def _refresh(self, mark: str | None) -> None:
         api, namespace, name = self._servers.api, self.stored.namespace, self.stored.name
         path = f"/apis/{external_secrets.version(api)}/namespaces/{namespace}/externalsecrets/{name}"
-        what, patch = f"a refresh of {namespace}/{name}", {"metadata": {"annotations": {_REFRESH: mark}}}
-        objects.must_be_taken(api, objects.answer(api, "PATCH", path, what, patch, _MERGE), what)
+        subject, patch = f"a refresh of {namespace}/{name}", {"metadata": {"annotations": {_REFRESH: mark}}}
+        objects.must_be_taken(api, objects.answer(api, "PATCH", path, subject, patch, _MERGE), subject)

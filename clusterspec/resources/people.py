@@ -57,16 +57,16 @@ class People(Named[Person]):
         username: a name that this run used at an earlier identity provider; by default a new name is generated.
         password_of: returns the password for the user's name.
         """
-        into = groups if outside or self._allowed is None else (self._allowed, *groups)
+        all_groups = groups if outside or self._allowed is None else (self._allowed, *groups)
 
         def create() -> Person:
             # A new name each time, since an interrupted attempt may have created its user.
             name = username or self.run.new_name()
             person = self.adopt(name, password_of(name))
-            self._provider.create_person(person, into, enabled=enabled)
+            self._provider.create_person(person, all_groups, enabled=enabled)
             return person
 
-        return self._do("a new user", create)
+        return self._call_provider("a new user", create)
 
     def adopt(self, username: str, password: str) -> Person:
         """Track a test user for cleanup without creating it, such as a user that a restore brings back."""
@@ -75,30 +75,36 @@ class People(Named[Person]):
 
     def subject(self, person: Person) -> str:
         """Return a user's OIDC `sub` claim. This is supported only for Keycloak."""
-        return self._subject(person.username)
+        return self._read_subject(person.username)
 
     def subject_of(self, username: str) -> str | None:
         """Return the OIDC `sub` claim for a username, or None if the user does not exist."""
-        known = self._do(f"the user {username}", lambda: self._provider.people(username))
-        return self._subject(username) if username in known else None
+        usernames = self._call_provider(f"the user {username}", lambda: self._provider.people(username))
+        return self._read_subject(username) if username in usernames else None
 
-    def _subject(self, username: str) -> str:
-        provider, what = self._provider, f"the subject of {username}"
+    def _read_subject(self, username: str) -> str:
+        provider, description = self._provider, f"the subject of {username}"
         if not isinstance(provider, Keycloak):
-            raise CannotObserve(what, self._vantage.name, "the identity provider is not Keycloak")
-        return self._do(what, lambda: provider.subject(username))
+            raise CannotObserve(description, self._vantage.name, "the identity provider is not Keycloak")
+        return self._call_provider(description, lambda: provider.subject(username))
 
     def join(self, person: Person, group: str) -> None:
         """Add a user to a group."""
-        self._do(f"{person.username} in {group}", lambda: self._provider.join(person.username, group))
+        self._call_provider(
+            f"{person.username} in {group}", lambda: self._provider.join(person.username, group)
+        )
 
     def leave(self, person: Person, group: str) -> None:
         """Remove a user from a group."""
-        self._do(f"{person.username} out of {group}", lambda: self._provider.leave(person.username, group))
+        self._call_provider(
+            f"{person.username} out of {group}", lambda: self._provider.leave(person.username, group)
+        )
 
     def disable(self, person: Person) -> None:
         """Disable a user's account."""
-        self._do(f"{person.username} disabled", lambda: self._provider.enable(person.username, enabled=False))
+        self._call_provider(
+            f"{person.username} disabled", lambda: self._provider.enable(person.username, enabled=False)
+        )
 
     def _begin(self, names: list[str]) -> None:
         """Remove the users' application accounts. Failures are logged and do not fail the scenario."""
@@ -110,25 +116,25 @@ class People(Named[Person]):
         return REMOVED if self._is_responding else Timeouts(within=0.0)
 
     def _found(self) -> tuple[str, ...]:
-        return self._ask("the users of this run", lambda: self._provider.people(PREFIX))
+        return self._call_with_retries("the users of this run", lambda: self._provider.people(PREFIX))
 
     def _take_away(self, name: str) -> None:
-        self._ask(f"{name} removed", lambda: self._provider.remove_person(name))
+        self._call_with_retries(f"{name} removed", lambda: self._provider.remove_person(name))
 
-    def _do(self, what: str, work: Callable[[], T]) -> T:
+    def _call_provider(self, description: str, request: Callable[[], T]) -> T:
         self._is_responding = False
-        done = self._ask(what, work)
+        response = self._call_with_retries(description, request)
         self._is_responding = True
-        return done
+        return response
 
-    def _ask(self, what: str, work: Callable[[], T], tries: int = _TRIES) -> T:
+    def _call_with_retries(self, description: str, request: Callable[[], T], tries: int = _TRIES) -> T:
         try:
-            return work()
+            return request()
         except OSError as error:
             if isinstance(error, ConnectionResetError) and tries > 1:
-                self._say(f"{what}: {error}; the request is repeated")
-                return self._ask(what, work, tries - 1)
-            raise CannotObserve(what, self._vantage.name, str(error)) from None
+                self._say(f"{description}: {error}; the request is repeated")
+                return self._call_with_retries(description, request, tries - 1)
+            raise CannotObserve(description, self._vantage.name, str(error)) from None
 
 
 def people(

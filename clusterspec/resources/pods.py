@@ -25,9 +25,9 @@ _IDLE = "idle"
 
 def kill(api: Api, namespace: str, pod: str) -> None:
     """Delete a pod without a grace period; its owner creates another. Raises CannotObserve."""
-    what, path = f"killing the pod {namespace}/{pod}", f"/api/v1/namespaces/{namespace}/pods/{pod}"
+    action, path = f"killing the pod {namespace}/{pod}", f"/api/v1/namespaces/{namespace}/pods/{pod}"
     options = {"kind": "DeleteOptions", "apiVersion": "v1", "gracePeriodSeconds": 0}
-    objects.send(api, "DELETE", path, what, options)
+    objects.send(api, "DELETE", path, action, options)
 
 
 class IdlePods:
@@ -42,28 +42,30 @@ class IdlePods:
 
     def on(self, node: str) -> Vantage:
         """Apply the pod on a node, and return the vantage point in it once it is ready. Raises CannotObserve."""
-        self._scratch.create(_idle(node, self._image))
+        self._scratch.create(_build_idle_pod(node, self._image))
         namespace, pod = self._scratch.namespace, f"{_IDLE}-{node}"
 
-        def state() -> str:
+        def describe_unready_pod() -> str:
             pods = kubernetes.pods(self._api, namespace)
-            return next((str(each) for each in pods if each.name == pod and not each.ready), "")
+            return next(
+                (str(candidate) for candidate in pods if candidate.name == pod and not candidate.ready), ""
+            )
 
         try:
             eventually(
-                state,
+                describe_unready_pod,
                 lambda unready: not unready,
                 expected=f"the pod {pod} is ready",
                 timeouts=self._target.inventory.patience.get(READY, _DEFAULT),
                 progress=self._progress,
             )
-        except NeverHappened as never:
+        except NeverHappened as timeout:
             # The vantage point is missing, so nothing can be observed from it.
-            raise CannotObserve("anything", f"a pod on the node of {pod}", str(never)) from never
+            raise CannotObserve("anything", f"a pod on the node of {pod}", str(timeout)) from timeout
         return replace(vantages.in_pod(self._target, namespace, pod), name=f"a pod on {node}")
 
 
-def _idle(on: str, image: str) -> dict[str, Any]:
+def _build_idle_pod(node: str, image: str) -> dict[str, Any]:
     """Return an idle pod's manifest.
 
     It uses a nodeSelector so that it goes through the scheduler like any other pod.
@@ -78,11 +80,11 @@ def _idle(on: str, image: str) -> dict[str, Any]:
     return {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": {"name": f"{_IDLE}-{on}"},
+        "metadata": {"name": f"{_IDLE}-{node}"},
         "spec": {
             "automountServiceAccountToken": False,
             "terminationGracePeriodSeconds": 0,
-            "nodeSelector": {"kubernetes.io/hostname": on},
+            "nodeSelector": {"kubernetes.io/hostname": node},
             "tolerations": [{"operator": "Exists"}],
             "containers": [container],
         },

@@ -50,20 +50,20 @@ class RestoringPower(Named[None]):
 
     def outdated(self) -> tuple[str, ...]:
         """Return the stale status entries of the hosts that were powered off. Raises ``CannotObserve``."""
-        return tuple(each for node in self._powered_off_at for each in self._stale(node))
+        return tuple(status for node in self._powered_off_at for status in self._find_stale_status(node))
 
     def _begin(self, names: list[str]) -> None:
         for node in names:
             self._power.on(node)
 
     def _take_away(self, name: str) -> None:
-        if stale := self._stale(name):
+        if stale := self._find_stale_status(name):
             raise CannotObserve("the status after a power cut", self._api.vantage.name, ", ".join(stale))
 
     def _timeouts(self) -> Timeouts:
         return self._recovery_timeouts
 
-    def _stale(self, node: str) -> tuple[str, ...]:
+    def _find_stale_status(self, node: str) -> tuple[str, ...]:
         return stale_status.of(self._api, node, self._powered_off_at[node])
 
 

@@ -23,7 +23,7 @@ from collections.abc import Generator, Iterator
 from pathlib import Path
 
 ALIVE = "alive"
-_UNSEEN = "."
+_HIDDEN_PREFIX = "."
 _PROC = Path("/proc")
 _PS = ("ps", "xeww", "-o", "pid=", "-o", "command=")
 """Command that lists this user's processes with their environments, on systems without /proc."""
@@ -34,13 +34,13 @@ def place(kind: str) -> Path:
     return Path(tempfile.gettempdir()) / f"clusterspec-{kind}-{os.getuid()}"
 
 
-def _own(parent: Path) -> bool:
+def _is_owned_directory(parent: Path) -> bool:
     """Return whether this user owns the directory. Another user could have created it first in the shared location."""
     try:
-        found = parent.lstat()
+        status = parent.lstat()
     except FileNotFoundError:
         return False
-    return stat.S_ISDIR(found.st_mode) and found.st_uid == os.getuid()
+    return stat.S_ISDIR(status.st_mode) and status.st_uid == os.getuid()
 
 
 @contextlib.contextmanager
@@ -49,48 +49,52 @@ def folder(kind: str, nonce: str) -> Generator[Path]:
     name = f"{nonce}-{os.getpid()}"
     with contextlib.suppress(FileExistsError):
         place(kind).mkdir(parents=True, mode=0o700)
-    if not _own(place(kind)):
+    if not _is_owned_directory(place(kind)):
         with tempfile.TemporaryDirectory(
             prefix=f"{place(kind).name}-", ignore_cleanup_errors=True
-        ) as instead:
-            yield Path(instead)
+        ) as fallback:
+            yield Path(fallback)
         return
-    mine = place(kind) / name
-    unseen = Path(tempfile.mkdtemp(prefix=f"{_UNSEEN}{name}-", dir=place(kind)))
-    with (unseen / ALIVE).open("w") as file:
+    own_folder = place(kind) / name
+    hidden_folder = Path(tempfile.mkdtemp(prefix=f"{_HIDDEN_PREFIX}{name}-", dir=place(kind)))
+    with (hidden_folder / ALIVE).open("w") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
-        shutil.rmtree(mine, ignore_errors=True)  # left over from an earlier failed cleanup
-        unseen.rename(mine)
+        shutil.rmtree(own_folder, ignore_errors=True)  # left over from an earlier failed cleanup
+        hidden_folder.rename(own_folder)
         try:
-            yield mine
+            yield own_folder
         finally:
-            shutil.rmtree(mine, ignore_errors=True)
+            shutil.rmtree(own_folder, ignore_errors=True)
 
 
 def dead(kind: str) -> tuple[Path, ...]:
     """Return the directories whose owning processes have exited."""
-    if not _own(place(kind)):
+    if not _is_owned_directory(place(kind)):
         return ()
-    found = (each for each in sorted(place(kind).glob("*-*")) if not each.name.startswith(_UNSEEN))
-    return tuple(each for each in found if not _lives(each))
+    candidates = (
+        directory
+        for directory in sorted(place(kind).glob("*-*"))
+        if not directory.name.startswith(_HIDDEN_PREFIX)
+    )
+    return tuple(directory for directory in candidates if not _is_locked(directory))
 
 
-def remove(left: Path) -> None:
+def remove(directory: Path) -> None:
     """Kill the processes that use the folder, and remove it. Raises NeverHappened if they do not end."""
     from clusterspec.probes.waiting import Timeouts, eventually  # noqa: PLC0415 - slow to import, and rarely needed
 
     eventually(
-        lambda: _end_all(left),
+        lambda: _kill_processes_using(directory),
         lambda pids: not pids,
-        expected=f"no process uses {left}",
+        expected=f"no process uses {directory}",
         timeouts=Timeouts(within=10.0, every=0.1),
     )
-    shutil.rmtree(left, ignore_errors=True)
+    shutil.rmtree(directory, ignore_errors=True)
 
 
-def _lives(each: Path) -> bool:
+def _is_locked(directory: Path) -> bool:
     try:
-        with (each / ALIVE).open() as file:
+        with (directory / ALIVE).open() as file:
             fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
     except BlockingIOError:
         return True
@@ -99,36 +103,45 @@ def _lives(each: Path) -> bool:
     return False
 
 
-def _end_all(left: Path) -> list[int]:
+def _kill_processes_using(directory: Path) -> list[int]:
     """Kill the processes with the folder in their arguments or environment; return their PIDs."""
-    found = [pid for pid, words in _processes() if pid != os.getpid() and _belongs(words, left)]
-    for pid in found:
+    pids = [
+        pid
+        for pid, words in _list_processes()
+        if pid != os.getpid() and _mentions_directory(words, directory)
+    ]
+    for pid in pids:
         with contextlib.suppress(ProcessLookupError, PermissionError):
             os.kill(pid, signal.SIGKILL)
-    return found
+    return pids
 
 
-def _processes() -> Iterator[tuple[int, list[bytes]]]:
+def _list_processes() -> Iterator[tuple[int, list[bytes]]]:
     """Yield each process with the words of its arguments and its environment."""
     if not (_PROC / "self").exists():
-        yield from _listed_by_ps()
+        yield from _list_processes_with_ps()
         return
     for entry in _PROC.glob("[0-9]*"):
         with contextlib.suppress(OSError):
-            said = (entry / "cmdline").read_bytes() + b"\0" + (entry / "environ").read_bytes()
-            yield int(entry.name), said.split(b"\0")
+            command_and_environment = (
+                (entry / "cmdline").read_bytes() + b"\0" + (entry / "environ").read_bytes()
+            )
+            yield int(entry.name), command_and_environment.split(b"\0")
 
 
-def _listed_by_ps() -> Iterator[tuple[int, list[bytes]]]:
+def _list_processes_with_ps() -> Iterator[tuple[int, list[bytes]]]:
     with contextlib.suppress(FileNotFoundError):
-        listed = subprocess.run(_PS, capture_output=True, check=False).stdout
-        for line in listed.splitlines():
-            pid, _, said = line.strip().partition(b" ")
+        output = subprocess.run(_PS, capture_output=True, check=False).stdout
+        for line in output.splitlines():
+            pid, _, command_and_environment = line.strip().partition(b" ")
             if pid.isdigit():
                 # A value with a space ends at the next variable or option.
-                yield int(pid), [*said.split(), *re.split(rb" (?=\w+=|--)", said)]
+                yield (
+                    int(pid),
+                    [*command_and_environment.split(), *re.split(rb" (?=\w+=|--)", command_and_environment)],
+                )
 
 
-def _belongs(words: list[bytes], left: Path) -> bool:
-    path = os.fsencode(left)
+def _mentions_directory(words: list[bytes], directory: Path) -> bool:
+    path = os.fsencode(directory)
     return any(word.partition(b"=")[2] == path or path + b"/" in word for word in words)

@@ -69,29 +69,29 @@ class Products:
         """Return the settings of one of `SOURCES`, or `HOLDINGS`."""
         read = {
             VAULT: lambda: platform.of_vault(self.vault()),
-            IDENTITY: self._of_identity,
-            APPLICATION: self._of_applications,
-            ZONE: self._of_zone,
+            IDENTITY: self._read_identity_settings,
+            APPLICATION: self._read_application_settings,
+            ZONE: self._read_zone_settings,
             RBAC: lambda: platform.of_rbac(self._api),
             HOLDINGS: lambda: held(self._api),
         }[source]
-        with self._observing(f"the settings of {source}"):
+        with self._translate_errors(f"the settings of {source}"):
             return of_the_platform(read())
 
     def ends(self, source: str) -> list[Expiry]:
         """Return the expiry dates of the credentials in Vault, the identity provider or the applications."""
-        with self._observing(f"the expiry dates in {source}"):
+        with self._translate_errors(f"the expiry dates in {source}"):
             if source == VAULT:
                 return list(credentials.in_vault(self.vault()))
             if source == APPLICATION:
-                found = ((APPLICATIONS[name].ends, name) for name in self._administered())
+                readers = ((APPLICATIONS[name].ends, name) for name in self._list_accessible_applications())
                 return [
-                    each
-                    for ends, name in found
-                    if ends
-                    for each in ends(self._accounts().administration(name))
+                    expiry
+                    for list_expiries, name in readers
+                    if list_expiries
+                    for expiry in list_expiries(self._accounts().administration(name))
                 ]
-            provider = self._provider()
+            provider = self._connect_provider()
             if isinstance(provider, Keycloak):
                 return list(providers.ends_in_keycloak(provider.ask, provider.realm_name))
             return list(providers.ends_in_authentik(provider.listed))
@@ -100,23 +100,29 @@ class Products:
         """Return the slugs of authentik's enrollment flows, or an empty list without an administrator token."""
         if people.CREDENTIAL not in self._inventory.credentials:
             return []
-        with self._observing("the flows of the identity provider"):
-            provider = self._provider()
+        with self._translate_errors("the flows of the identity provider"):
+            provider = self._connect_provider()
             flows = provider.listed("/flows/instances/") if isinstance(provider, Authentik) else ()
-            return [each["slug"] for each in flows if each["designation"] == "enrollment"]
+            return [flow["slug"] for flow in flows if flow["designation"] == "enrollment"]
 
     def password_of(self, application: str, account: str) -> str:
         """Return the inventory's password of an account; "" if it has none, or this run may not read it."""
-        usual, planned = APPLICATIONS[application], self._target.inventory.relying_parties[application]
+        adapter, party_config = APPLICATIONS[application], self._target.inventory.relying_parties[application]
         return (
-            self._held(usual.credential) if account == (planned.administrator or usual.administrator) else ""
+            self._read_optional_credential(adapter.credential)
+            if account == (party_config.administrator or adapter.administrator)
+            else ""
         )
 
     def password_at_provider(self, account: str) -> str:
         """Return the inventory's password for an identity provider account, or "" if it is unavailable."""
-        return self._held(people.CREDENTIAL) if account == self._inventory.identity.administrator else ""
+        return (
+            self._read_optional_credential(people.CREDENTIAL)
+            if account == self._inventory.identity.administrator
+            else ""
+        )
 
-    def _held(self, name: str) -> str:
+    def _read_optional_credential(self, name: str) -> str:
         inventory = self._target.inventory
         if name not in inventory.credentials:
             return ""
@@ -128,49 +134,53 @@ class Products:
         return file.read_text("utf-8").strip()
 
     @contextmanager
-    def _observing(self, what: str) -> Generator[None]:
+    def _translate_errors(self, subject: str) -> Generator[None]:
         try:
             yield
         except (OSError, *UNEXPECTED) as error:
-            raise CannotObserve(what, self._api.vantage.name, f"{type(error).__name__}: {error}") from None
+            raise CannotObserve(subject, self._api.vantage.name, f"{type(error).__name__}: {error}") from None
 
     @property
-    def _outside(self) -> Vantage:
+    def _external_vantage(self) -> Vantage:
         return self._target.vantages.get("internet") or self._api.vantage
 
-    def _provider(self) -> Keycloak | Authentik:
+    def _connect_provider(self) -> Keycloak | Authentik:
         _ = self._inventory.identity
         secret = Secret(people.CREDENTIAL, self._credential(people.CREDENTIAL).read_text("utf-8").strip())
         inventory = self._target.inventory
-        found = administration(inventory, self._outside, secret, inventory.public_roots)
-        if not isinstance(found, Keycloak | Authentik):
+        provider = administration(inventory, self._external_vantage, secret, inventory.public_roots)
+        if not isinstance(provider, Keycloak | Authentik):
             raise TypeError("the identity provider is of an unknown kind")
-        return found
+        return provider
 
-    def _of_identity(self) -> Settings:
-        provider = self._provider()
+    def _read_identity_settings(self) -> Settings:
+        provider = self._connect_provider()
         if isinstance(provider, Keycloak):
             return providers.of_keycloak(provider.ask, provider.realm_name)
         return providers.of_authentik(provider.listed)
 
     def _accounts(self) -> Accounts:
         inventory = self._target.inventory
-        return Accounts(inventory, self._outside, inventory.public_roots, self._credential)
+        return Accounts(inventory, self._external_vantage, inventory.public_roots, self._credential)
 
-    def _administered(self) -> Iterator[str]:
+    def _list_accessible_applications(self) -> Iterator[str]:
         inventory = self._target.inventory
         for name in inventory.relying_parties:
             if APPLICATIONS[name].credential in {"", *inventory.credentials}:
                 yield name
 
-    def _of_applications(self) -> Settings:
-        found: dict[str, Settings] = {}
-        for name in self._administered():
+    def _read_application_settings(self) -> Settings:
+        by_application: dict[str, Settings] = {}
+        for name in self._list_accessible_applications():
             if settings := APPLICATIONS[name].settings:
-                found[name] = settings(self._accounts().administration(name))
-        return {name: values for each in found.values() for name, values in each.items()}
+                by_application[name] = settings(self._accounts().administration(name))
+        return {
+            name: values
+            for application_settings in by_application.values()
+            for name, values in application_settings.items()
+        }
 
-    def _of_zone(self) -> Settings:
+    def _read_zone_settings(self) -> Settings:
         inventory = self._inventory
         pod = powerdns.pod(self._api, inventory.services["powerdns"].namespace, str(inventory.vips.dns))
         return platform.of_zone(

@@ -55,7 +55,7 @@ _GITEA = Ref("Application", "", "gitea")
 _TOKENS = "/user/settings/applications"
 _SCOPES = {"scope-repository": "write:repository", "scope-user": "write:user"}
 """The scope fields of the access token form, since Gitea 1.24."""
-_SECONDS, _TRANSFER = 30.0, 600.0
+_API_TIMEOUT_SECONDS, _TRANSFER_TIMEOUT_SECONDS = 30.0, 600.0
 _SETTINGS = (
     *("user.name=clusterspec", "user.email=clusterspec@localhost"),
     # Random bytes cannot be compressed.
@@ -83,33 +83,45 @@ class Repository:
 
     def push(self, megabytes: int) -> str:
         """Push an initial commit with random data of the given size, and return its hash."""
-        own = self.folder / "pushed"
-        own.mkdir()
-        (own / "random").write_bytes(os.urandom(megabytes * 1_000_000))
-        for words in (("init", "--quiet"), ("add", "--all"), ("commit", "--quiet", "--message=Random bytes")):
-            self._git("-C", str(own), *words)
+        checkout = self.folder / "pushed"
+        checkout.mkdir()
+        (checkout / "random").write_bytes(os.urandom(megabytes * 1_000_000))
+        for arguments in (
+            ("init", "--quiet"),
+            ("add", "--all"),
+            ("commit", "--quiet", "--message=Random bytes"),
+        ):
+            self._git("-C", str(checkout), *arguments)
         # git streams a request that exceeds this buffer. Over HTTP/2, libcurl 7.84 to 8.4 then reads past the end of
         # the stream if flow control holds back its last 2 KiB, and git deadlocks.
         # See https://github.com/curl/curl/pull/12363
         buffer = f"http.postBuffer={megabytes + 1}m"
         self._transfer(
-            PUSH_REFUSED, "-c", buffer, "-C", str(own), "push", "--quiet", self.url, "HEAD:refs/heads/main"
+            PUSH_REFUSED,
+            "-c",
+            buffer,
+            "-C",
+            str(checkout),
+            "push",
+            "--quiet",
+            self.url,
+            "HEAD:refs/heads/main",
         )
-        return self._git("-C", str(own), "rev-parse", "HEAD")
+        return self._git("-C", str(checkout), "rev-parse", "HEAD")
 
     def clone(self) -> str:
         """Clone the repository, which makes git verify every object, and return the commit hash."""
-        own = str(self.folder / "cloned")
-        self._transfer(CLONE_FAILED, "clone", "--quiet", "--bare", "--branch=main", self.url, own)
-        return self._git("-C", own, "rev-parse", "HEAD")
+        checkout = str(self.folder / "cloned")
+        self._transfer(CLONE_FAILED, "clone", "--quiet", "--bare", "--branch=main", self.url, checkout)
+        return self._git("-C", checkout, "rev-parse", "HEAD")
 
     def _git(self, *arguments: str) -> str:
-        done = LocalVantage("this machine").run(
-            self._command(git.Remote(self.url, roots=self.roots), *arguments), timeout=60.0
+        process = LocalVantage("this machine").run(
+            self._build_command(git.Remote(self.url, roots=self.roots), *arguments), timeout=60.0
         )
-        if done.returncode:
-            raise CannotObserve("a commit", "this machine", git.said(done))
-        return done.stdout.strip()
+        if process.returncode:
+            raise CannotObserve("a commit", "this machine", git.said(process))
+        return process.stdout.strip()
 
     def _transfer(self, rule: Rule, *arguments: str) -> None:
         """Run git on this machine, with connections that start at the vantage point."""
@@ -118,21 +130,28 @@ class Repository:
             contextlib.closing(memory.File("gitea-token", self.token.reveal().encode())) as token,
         ):
             proxy = f"http.proxy={relay.server.replace('socks5', 'socks5h')}"
-            command = self._command(
+            command = self._build_command(
                 git.Remote(self.url, token=token.path, roots=self.roots), "-c", proxy, *arguments
             )
-            done = LocalVantage("this machine").run(command, timeout=_TRANSFER)
-        if done.returncode:
-            said = "; ".join((*done.stderr.strip().splitlines(), *map(str, relay.failures.values())))
-            cure = _TOO_LARGE if "HTTP 413" in said else "check Gitea's log and the size limit of its Ingress"
-            raise Found([Finding.of(rule, _GITEA, said, remediation=cure)])
+            process = LocalVantage("this machine").run(command, timeout=_TRANSFER_TIMEOUT_SECONDS)
+        if process.returncode:
+            message = "; ".join((*process.stderr.strip().splitlines(), *map(str, relay.failures.values())))
+            advice = (
+                _TOO_LARGE if "HTTP 413" in message else "check Gitea's log and the size limit of its Ingress"
+            )
+            raise Found([Finding.of(rule, _GITEA, message, remediation=advice)])
 
-    def _command(self, remote: git.Remote, *arguments: str) -> tuple[str, ...]:
+    def _build_command(self, remote: git.Remote, *arguments: str) -> tuple[str, ...]:
         # The user's own configuration could sign the commit, run hooks, or store the token.
-        alone = ("GIT_CONFIG_GLOBAL=/dev/null", "GIT_CONFIG_NOSYSTEM=1", "no_proxy=", "NO_PROXY=")
+        isolated_environment = (
+            "GIT_CONFIG_GLOBAL=/dev/null",
+            "GIT_CONFIG_NOSYSTEM=1",
+            "no_proxy=",
+            "NO_PROXY=",
+        )
         stall = f"http.lowSpeedTime={deadlines.scale_timeout(_STALL_SECONDS):.0f}"
         settings = (word for setting in (*_SETTINGS, stall) for word in ("-c", setting))
-        return ("env", *alone, *remote.command(*settings, *arguments))
+        return ("env", *isolated_environment, *remote.command(*settings, *arguments))
 
 
 class Repositories(Named[Repository]):
@@ -149,12 +168,14 @@ class Repositories(Named[Repository]):
     def make(self, visitor: Walker, host: str) -> Repository:
         """Create an access token in the visitor's session, and with it a repository. Raises Found, CannotObserve."""
         name = self.run.new_name()
-        token = _token(visitor, host, name)
-        asked = {"name": name, "private": True, "default_branch": "main"}
-        status, made = self._ask(visitor.vantage, token, "POST", f"https://{host}/api/v1/user/repos", asked)
+        token = _create_token(visitor, host, name)
+        payload = {"name": name, "private": True, "default_branch": "main"}
+        status, response = self._call_api(
+            visitor.vantage, token, "POST", f"https://{host}/api/v1/user/repos", payload
+        )
         if status != HTTPStatus.CREATED:
-            raise Found([Finding.of(REPOSITORY_REFUSED, _GITEA, f"HTTP {status}: {str(made)[:200]}")])
-        path = made["full_name"]
+            raise Found([Finding.of(REPOSITORY_REFUSED, _GITEA, f"HTTP {status}: {str(response)[:200]}")])
+        path = response["full_name"]
         repository = Repository(
             f"https://{host}/{path}.git", token, visitor.vantage, self._roots, self._folder
         )
@@ -162,36 +183,36 @@ class Repositories(Named[Repository]):
         return repository
 
     def _take_away(self, name: str) -> None:
-        url, one = self._by_name[name]
-        status, _ = self._ask(one.vantage, one.token, "DELETE", url)
+        url, repository = self._by_name[name]
+        status, _ = self._call_api(repository.vantage, repository.token, "DELETE", url)
         # A 401 means that the user was already removed, and the repository along with it.
         if status not in {HTTPStatus.NO_CONTENT, HTTPStatus.NOT_FOUND, HTTPStatus.UNAUTHORIZED}:
-            raise CannotObserve(f"the removal of {one.url}", one.vantage.name, f"HTTP {status}")
+            raise CannotObserve(f"the removal of {repository.url}", repository.vantage.name, f"HTTP {status}")
 
-    def _ask(
+    def _call_api(
         self, vantage: Vantage, token: Secret, method: str, url: str, body: object = None
     ) -> tuple[int, Any]:
         headers = {"Authorization": f"token {token.reveal()}"}
-        return web.ask(vantage, method, url, body, headers, roots=self._roots, timeout=_SECONDS)
+        return web.ask(vantage, method, url, body, headers, roots=self._roots, timeout=_API_TIMEOUT_SECONDS)
 
 
 def existing(visitor: Walker, url: str, token_name: str, roots: Path | None, folder: Path) -> Repository:
     """Return a client for one of the user's existing repositories, with a new token. Raises Found or CannotObserve."""
-    return Repository(url, _token(visitor, host_of(url), token_name), visitor.vantage, roots, folder)
+    return Repository(url, _create_token(visitor, host_of(url), token_name), visitor.vantage, roots, folder)
 
 
-def _token(visitor: Walker, host: str, name: str) -> Secret:
+def _create_token(visitor: Walker, host: str, name: str) -> Secret:
     """Create an access token through Gitea's web form, and read it from the resulting page."""
     url = f"https://{host}{_TOKENS}"
     page = visitor.get(url)
     if isinstance(page, Page) and page.status == HTTPStatus.OK:
-        inputs = (each.attributes for each in elements(page.text))
-        against_forgery = {
-            each["name"]: each.get("value", "") for each in inputs if each.get("name") == "_csrf"
+        inputs = (element.attributes for element in elements(page.text))
+        csrf_fields = {
+            field["name"]: field.get("value", "") for field in inputs if field.get("name") == "_csrf"
         }
-        sent = visitor.post(url, {"name": name, **_SCOPES, **against_forgery})
-        page = visitor.follow(sent, lambda location: location != url)
+        response = visitor.post(url, {"name": name, **_SCOPES, **csrf_fields})
+        page = visitor.follow(response, lambda location: location != url)
     if isinstance(page, Page) and (token := written(page.text, "flash-info")):
         return Secret("gitea-token", token)
-    why = (isinstance(page, Page) and written(page.text, "flash-error")) or str(page)
-    raise Found([Finding.of(TOKEN_REFUSED, _GITEA, f"{_TOKENS} shows no new token: {why}")])
+    reason = (isinstance(page, Page) and written(page.text, "flash-error")) or str(page)
+    raise Found([Finding.of(TOKEN_REFUSED, _GITEA, f"{_TOKENS} shows no new token: {reason}")])

@@ -16,8 +16,8 @@ _NAME = re.compile(rf"{PREFIX}(?P<born>[0-9a-f]{{8}})-(?P<nonce>[0-9a-z]+)-(?P<r
 
 def host_label(name: str) -> str:
     """Return a resource name without its timestamp, so that a hostname fits in a certificate's common name."""
-    made = _NAME.fullmatch(name)
-    return name if made is None else f"{PREFIX}{made['nonce']}-{made['rest']}"
+    match = _NAME.fullmatch(name)
+    return name if match is None else f"{PREFIX}{match['nonce']}-{match['rest']}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,18 +50,18 @@ class Run:
 
     def has_named(self, name: str) -> bool:
         """Return whether a process of this run generated this name."""
-        made = _NAME.fullmatch(name)
-        return made is not None and made["nonce"] == self.nonce
+        match = _NAME.fullmatch(name)
+        return match is not None and match["nonce"] == self.nonce
 
     def is_left(self, name: str) -> bool:
         """Return whether a finished run left this resource behind, judging by the name after the last slash.
 
         Names that clusterspec did not generate are never leftovers.
         """
-        made = _NAME.fullmatch(name.rpartition("/")[2])
-        if made is None or made["nonce"] == self.nonce:
+        match = _NAME.fullmatch(name.rpartition("/")[2])
+        if match is None or match["nonce"] == self.nonce:
             return False
-        over = self.is_over(made["nonce"])
-        if over is not None:
-            return over
-        return time.time() - int(made["born"], 16) > OLD and not self.is_renewed(made["nonce"])
+        has_finished = self.is_over(match["nonce"])
+        if has_finished is not None:
+            return has_finished
+        return time.time() - int(match["born"], 16) > OLD and not self.is_renewed(match["nonce"])

@@ -19,7 +19,7 @@ from clusterspec.resources.guests import Guest, Guests
 CREDENTIAL = "syncthing-api"
 PORT = 22099
 """The temporary instance's sync port. It avoids the default port, which the machine may already use."""
-_PAGES = 8399
+_API_PORT = 8399
 _FILE = "note.txt"
 _SETTINGS = """\
 <configuration version="36">
@@ -49,17 +49,17 @@ class Client:
         """Send a request, and return the JSON response, or None if not found. Raises CannotObserve."""
         vantage, port = self.place()
         url, headers = f"http://localhost:{port}/rest/{path}", {"X-API-Key": self.key.reveal()}
-        status, found = web.ask(vantage, method, url, body, headers, timeout=20.0)
+        status, response = web.ask(vantage, method, url, body, headers, timeout=20.0)
         if status not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND}:
             raise CannotObserve(f"{path} of Syncthing", vantage.name, f"HTTP {status}")
-        return found
+        return response
 
     def share(self, folder: str, path: str, device: str, address: str) -> None:
         """Add a device named after the folder, and share the folder with only that device. Raises CannotObserve."""
         # Add the device paused. A connection made before the folder is shared is dropped, and retried only a minute
         # later.
-        known = {"deviceID": device, "name": folder, "addresses": [address], "paused": True}
-        self.ask("POST", "config/devices", known)
+        device_config = {"deviceID": device, "name": folder, "addresses": [address], "paused": True}
+        self.ask("POST", "config/devices", device_config)
         self.ask("POST", "config/folders", {"id": folder, "path": path, "devices": [{"deviceID": device}]})
         self.ask("PATCH", f"config/devices/{device}", {"paused": False})
 
@@ -97,15 +97,19 @@ class Folders(Named[str]):
         """Start a simulated laptop that shares the folder, with `text` in a file if given. Raises CannotObserve."""
         guest, key = self._guests.make("syncthing"), Secret("the laptop's key", secrets.token_hex(16))
         guest.shell("mkdir -m 700 home folder")
-        guest.write("home/config.xml", _SETTINGS.format(pages=_PAGES, port=PORT, key=key.reveal()).encode())
+        guest.write(
+            "home/config.xml", _SETTINGS.format(pages=_API_PORT, port=PORT, key=key.reveal()).encode()
+        )
         if text:
             guest.write(f"folder/{_FILE}", text.encode())
         guest.start("serve", "--home=home", "--no-browser", "--no-restart", "--no-upgrade")
-        laptop = Client(lambda: (guest.machine, _PAGES), key)
+        laptop = Client(lambda: (guest.machine, _API_PORT), key)
         guest.wait("the laptop's Syncthing responds", lambda: laptop.ask("GET", "system/ping"))
-        ours, theirs = (each.ask("GET", "system/status")["myID"] for each in (laptop, self._cluster))
-        laptop.share(folder, f"{guest.folder}/folder", theirs, "dynamic")
-        self._cluster.share(folder, self._path(folder), ours, f"tcp://{self._address}:{PORT}")
+        laptop_id, cluster_id = (
+            client.ask("GET", "system/status")["myID"] for client in (laptop, self._cluster)
+        )
+        laptop.share(folder, f"{guest.folder}/folder", cluster_id, "dynamic")
+        self._cluster.share(folder, self._resolve_path(folder), laptop_id, f"tcp://{self._address}:{PORT}")
         return Laptop(guest)
 
     def state(self, folder: str) -> str:
@@ -119,20 +123,20 @@ class Folders(Named[str]):
             f"the folder has no file, and is {status['state'] or 'paused'} {status.get('error', '')}".strip()
         )
 
-    def _path(self, folder: str) -> str:
-        below = self._cluster.ask("GET", "config/defaults/folder")["path"] or "~"
-        if below.startswith("~"):
-            below = self._cluster.ask("GET", "system/status")["tilde"] + below[1:]
-        return f"{below.rstrip('/')}/{folder}"
+    def _resolve_path(self, folder: str) -> str:
+        parent = self._cluster.ask("GET", "config/defaults/folder")["path"] or "~"
+        if parent.startswith("~"):
+            parent = self._cluster.ask("GET", "system/status")["tilde"] + parent[1:]
+        return f"{parent.rstrip('/')}/{folder}"
 
     def _found(self) -> Iterable[str]:
-        return {each["name"] for each in listed(self._cluster.ask("GET", "config/devices"))}
+        return {device["name"] for device in listed(self._cluster.ask("GET", "config/devices"))}
 
     def _take_away(self, name: str) -> None:
         self._cluster.ask("DELETE", f"config/folders/{name}")
         shell = self._shell()
-        if (done := shell.run(["rm", "-rf", self._path(name)])).returncode:
-            raise CannotObserve(f"the removal of the folder {name}", shell.name, str(done))
-        for each in listed(self._cluster.ask("GET", "config/devices")):
-            if each["name"] == name:
-                self._cluster.ask("DELETE", f"config/devices/{each['deviceID']}")
+        if (process := shell.run(["rm", "-rf", self._resolve_path(name)])).returncode:
+            raise CannotObserve(f"the removal of the folder {name}", shell.name, str(process))
+        for device in listed(self._cluster.ask("GET", "config/devices")):
+            if device["name"] == name:
+                self._cluster.ask("DELETE", f"config/devices/{device['deviceID']}")

@@ -22,9 +22,9 @@ from clusterspec.resources.guests import Guests
 
 TRACKER, PEER = 6969, 6899
 """The TCP ports that must be open on that machine."""
-_PAGES = 8099
+_API_PORT = 8099
 _SIZE = 256 * 1024
-_SLOW = 1024
+_UPLOAD_LIMIT = 1024
 """The seed's upload limit in bytes per second. It keeps a peer connected long enough to be observed."""
 _NO_TORRENT = bytes(19) + b"\x01"
 """A dummy info hash, announced only to learn which source address the tracker sees."""
@@ -43,7 +43,7 @@ PortForwardingEnabled=false
 [Preferences]
 Connection\\ResolvePeerCountries=false
 WebUI\\Address=127.0.0.1
-WebUI\\Port={_PAGES}
+WebUI\\Port={_API_PORT}
 WebUI\\UseUPnP=false
 WebUI\\LocalHostAuth=false
 """
@@ -61,20 +61,20 @@ class Client:
     def ask(self, path: str, form: Mapping[str, str | tuple[str, bytes]] | None = None) -> http.Response:
         """POST a form, or send a GET request if there is no form. Raises CannotObserve."""
         vantage, port = self.place()
-        body, kind = encode_multipart_formdata(form) if form else (None, "text/plain")
+        body, content_type = encode_multipart_formdata(form) if form else (None, "text/plain")
         url = f"http://localhost:{port}/api/v2/{path}"
         reply = http.request(
-            vantage, "POST" if form else "GET", url, headers={"Content-Type": kind}, body=body
+            vantage, "POST" if form else "GET", url, headers={"Content-Type": content_type}, body=body
         )
         if isinstance(reply, http.Response) and reply.status == HTTPStatus.OK:
             return reply
         refused = isinstance(reply, http.Response) and reply.status == HTTPStatus.FORBIDDEN
-        why = "qBittorrent requires a password for clients on localhost" if refused else str(reply)
-        raise CannotObserve(f"{path} of qBittorrent", vantage.name, why)
+        reason = "qBittorrent requires a password for clients on localhost" if refused else str(reply)
+        raise CannotObserve(f"{path} of qBittorrent", vantage.name, reason)
 
     def torrents(self) -> dict[str, JsonObject]:
         """Return the client's torrents, keyed by name. Raises CannotObserve."""
-        return {each["name"]: each for each in listed(self.ask("torrents/info").json())}
+        return {torrent["name"]: torrent for torrent in listed(self.ask("torrents/info").json())}
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +91,7 @@ class Swarm:
     @property
     def url(self) -> str:
         """An announce URL that the tracker serves to any client."""
-        return self._announce(_NO_TORRENT, self.address)
+        return self._build_announce_url(_NO_TORRENT, self.address)
 
     def progress(self) -> float:
         """Return the fraction of the torrent that the cluster has downloaded and verified."""
@@ -99,8 +99,8 @@ class Swarm:
 
     def at_seed(self) -> frozenset[str]:
         """Return the addresses of the peers that the seed is connected with."""
-        found = self.seed.ask(f"sync/torrentPeers?hash={self.hash.hex()}").json()
-        return frozenset(each["ip"] for each in part(found, "peers").values()) - {self.address}
+        response = self.seed.ask(f"sync/torrentPeers?hash={self.hash.hex()}").json()
+        return frozenset(peer["ip"] for peer in part(response, "peers").values()) - {self.address}
 
     def speed_up(self) -> None:
         """Let the seed send as fast as it can."""
@@ -108,27 +108,27 @@ class Swarm:
 
     def at_tracker(self) -> frozenset[str]:
         """Return the addresses from which the torrent was announced."""
-        return self._told(self._peers(self.machine, self.hash) - {self.address})
+        return self._require_peers(self._query_peers(self.machine, self.hash) - {self.address})
 
     def address_of(self, place: Vantage) -> frozenset[str]:
         """Return the source address that the tracker sees for a vantage point. Call this once, before using `url`."""
-        return self._told(self._peers(place, _NO_TORRENT))
+        return self._require_peers(self._query_peers(place, _NO_TORRENT))
 
-    def _told(self, peers: frozenset[str]) -> frozenset[str]:
+    def _require_peers(self, peers: frozenset[str]) -> frozenset[str]:
         if not peers:
             raise CannotObserve("the tracker's peers", self.machine.name, "the tracker lists no peers")
         return peers
 
-    def _announce(self, torrent: bytes, host: str) -> str:
+    def _build_announce_url(self, torrent: bytes, host: str) -> str:
         query = f"info_hash={quote(torrent, safe='')}&peer_id={'0' * 20}&port={PEER}&left=1&compact=1"
         return f"http://{host}:{TRACKER}/announce?{query}"
 
-    def _peers(self, place: Vantage, torrent: bytes) -> frozenset[str]:
-        reply = http.get(place, self._announce(torrent, self.address))
-        if not isinstance(reply, http.Response) or not (found := _PEERS.search(reply.body)):
-            raise CannotObserve("the tracker", place.name, str(reply))
-        packed = reply.body[found.end() :][: int(found[1])]
-        return frozenset(str(IPv4Address(packed[at : at + 4])) for at in range(0, len(packed), 6))
+    def _query_peers(self, vantage: Vantage, torrent: bytes) -> frozenset[str]:
+        reply = http.get(vantage, self._build_announce_url(torrent, self.address))
+        if not isinstance(reply, http.Response) or not (match := _PEERS.search(reply.body)):
+            raise CannotObserve("the tracker", vantage.name, str(reply))
+        packed = reply.body[match.end() :][: int(match[1])]
+        return frozenset(str(IPv4Address(packed[offset : offset + 4])) for offset in range(0, len(packed), 6))
 
 
 class Torrents(Named[Swarm]):
@@ -145,57 +145,59 @@ class Torrents(Named[Swarm]):
         name, content = self._note(self.run.new_name()), secrets.token_bytes(_SIZE)
         info = b"d6:lengthi%de4:name%b12:piece lengthi%de6:pieces%b7:privatei1ee" % (
             _SIZE,
-            _bencoded(name.encode()),
+            _bencode(name.encode()),
             _SIZE,
-            _bencoded(_sha1(content)),
+            _bencode(_sha1(content)),
         )
         announce = f"http://{self._address}:{TRACKER}/announce".encode()
-        torrent = {"torrents": (name, b"d8:announce%b4:info%be" % (_bencoded(announce), info))}
-        self._track(_sha1(info))
-        seed = self._seed(name, content, torrent)
+        torrent = {"torrents": (name, b"d8:announce%b4:info%be" % (_bencode(announce), info))}
+        self._start_tracker(_sha1(info))
+        seed = self._start_seed(name, content, torrent)
         self._cluster.ask("torrents/add", {**torrent, "paused": "false", "stopped": "false"})
         return Swarm(name, _sha1(info), self._guests.machine, self._address, seed, self._cluster)
 
-    def _track(self, torrent: bytes) -> None:
+    def _start_tracker(self, torrent: bytes) -> None:
         tracker = self._guests.make("opentracker")
         tracker.write("torrents", f"{torrent.hex()}\n{_NO_TORRENT.hex()}\n".encode())
         tracker.shell("chmod 644 torrents")
         # Debian's build tracks only allowlisted torrents. If started as root, it chroots and switches to user nobody.
         tracker.start("-p", str(TRACKER), "-d", ".", "-u", "nobody", "-w", "torrents")
 
-        def answers() -> None:
+        def require_response() -> None:
             if not isinstance(
                 reply := http.get(tracker.machine, f"http://localhost:{TRACKER}/"), http.Response
             ):
                 raise CannotObserve("the tracker", tracker.machine.name, str(reply))
 
-        tracker.wait("the tracker responds", answers)
+        tracker.wait("the tracker responds", require_response)
 
-    def _seed(self, name: str, content: bytes, torrent: Mapping[str, tuple[str, bytes]]) -> Client:
+    def _start_seed(self, name: str, content: bytes, torrent: Mapping[str, tuple[str, bytes]]) -> Client:
         guest = self._guests.make("qbittorrent-nox")
         guest.write("qBittorrent/config/qBittorrent.conf", _SETTINGS.encode())
         guest.write(f"files/{name}", content)
         guest.start(f"--profile={guest.folder}")
-        seed = Client(lambda: (guest.machine, _PAGES))
+        seed = Client(lambda: (guest.machine, _API_PORT))
         guest.wait("the seed responds", seed.torrents)
-        seed.ask("torrents/add", {**torrent, "savepath": f"{guest.folder}/files", "upLimit": str(_SLOW)})
+        seed.ask(
+            "torrents/add", {**torrent, "savepath": f"{guest.folder}/files", "upLimit": str(_UPLOAD_LIMIT)}
+        )
 
-        def is_announced() -> None:
+        def require_announcement() -> None:
             if not seed.torrents().get(name, {}).get("tracker"):
                 raise CannotObserve("the seed", guest.machine.name, "it has not reached the tracker")
 
-        guest.wait("the tracker knows the seed", is_announced)
+        guest.wait("the tracker knows the seed", require_announcement)
         return seed
 
     def _found(self) -> Iterable[str]:
         return self._cluster.torrents()
 
     def _take_away(self, name: str) -> None:
-        if found := self._cluster.torrents().get(name):
-            self._cluster.ask("torrents/delete", {"hashes": found["hash"], "deleteFiles": "true"})
+        if torrent := self._cluster.torrents().get(name):
+            self._cluster.ask("torrents/delete", {"hashes": torrent["hash"], "deleteFiles": "true"})
 
 
-def _bencoded(text: bytes) -> bytes:
+def _bencode(text: bytes) -> bytes:
     return b"%d:%b" % (len(text), text)
 
 

@@ -24,17 +24,17 @@ class Cuts(Named[str]):
 
     def make(self, pod: Running, address: str) -> str:
         """Take down the interface by which a pod reaches an address; return its name. Raises CannotObserve."""
-        what = f"the tunnel of {pod.namespace}/{pod.name}"
-        client = next((each for each in pod.containers if each.routes), None)
+        subject = f"the tunnel of {pod.namespace}/{pod.name}"
+        client = next((container for container in pod.containers if container.routes), None)
         if client is None:
-            raise CannotObserve(what, self._api.vantage.name, "no container has the capability NET_ADMIN")
-        place = vantages.in_pod(self._target, pod.namespace, pod.name, container=client.name)
-        hop = routes.hops(place, [address])[address]
+            raise CannotObserve(subject, self._api.vantage.name, "no container has the capability NET_ADMIN")
+        vantage = vantages.in_pod(self._target, pod.namespace, pod.name, container=client.name)
+        hop = routes.hops(vantage, [address])[address]
         if not isinstance(hop, routes.Hop):
-            raise CannotObserve(what, place.name, str(hop))
+            raise CannotObserve(subject, vantage.name, str(hop))
         self._note(f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}")
-        if (done := place.run(["ip", "link", "set", hop.interface, "down"])).returncode:
-            raise CannotObserve(what, place.name, str(done))
+        if (process := vantage.run(["ip", "link", "set", hop.interface, "down"])).returncode:
+            raise CannotObserve(subject, vantage.name, str(process))
         return hop.interface
 
     def _take_away(self, name: str) -> None:

@@ -53,23 +53,23 @@ class VaultServers:
 
         """
         name = name or self.workload
-        return self.client_at(self._address(name), name, anonymous=anonymous)
+        return self.client_at(self._resolve_address(name), name, anonymous=anonymous)
 
     def client_at(self, address: str, name: str | None = None, *, anonymous: bool = False) -> VaultClient:
         """Return the client of the server at an address, with this host name or the common one."""
         url = f"https://{name or self.workload}.{self.namespace}.svc:{vault.PORT}"
         return VaultClient(Pinned(self.place, address), url, self.roots, None if anonymous else self.token)
 
-    def _address(self, name: str) -> str:
+    def _resolve_address(self, name: str) -> str:
         service = kubernetes.service(self.api, self.namespace, name)
         if service and service.cluster_ip not in {"", _NO_ADDRESS}:
             return service.cluster_ip
         pods = kubernetes.pods(self.api, self.namespace)
-        found = next((pod.ip for pod in pods if pod.name == name and pod.ip), "")
-        if not found:
-            why = f"there is neither a Service with an address nor a pod {self.namespace}/{name}"
-            raise CannotObserve(f"Vault's server {name}", self.api.vantage.name, why)
-        return found
+        pod_ip = next((pod.ip for pod in pods if pod.name == name and pod.ip), "")
+        if not pod_ip:
+            reason = f"there is neither a Service with an address nor a pod {self.namespace}/{name}"
+            raise CannotObserve(f"Vault's server {name}", self.api.vantage.name, reason)
+        return pod_ip
 
 
 def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, folder: Path) -> VaultServers:
@@ -78,17 +78,19 @@ def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, fo
     token: the file with the administrator's token, or None.
     folder: the directory to which the internal CA certificates are written.
     """
-    namespace, planned = inventory.services["vault"].namespace, inventory.vault
-    authority = inventory.services["cert-manager"].namespace
-    workload = kubernetes.statefulset(api, namespace, planned.workload)
+    namespace, vault_config = inventory.services["vault"].namespace, inventory.vault
+    ca_namespace = inventory.services["cert-manager"].namespace
+    workload = kubernetes.statefulset(api, namespace, vault_config.workload)
     if workload is None:
         raise CannotObserve(
-            "Vault", api.vantage.name, f"there is no StatefulSet {namespace}/{planned.workload}"
+            "Vault", api.vantage.name, f"there is no StatefulSet {namespace}/{vault_config.workload}"
         )
     roots = folder / "internal-ca.pem"
-    roots.write_bytes(internal_ca.roots(api, authority, inventory.internal_ca.issuer))
-    names = tuple(f"{planned.workload}-{number}" for number in range(workload.desired))
-    return VaultServers(api, place, namespace, planned.workload, planned.engine, names, roots, token)
+    roots.write_bytes(internal_ca.roots(api, ca_namespace, inventory.internal_ca.issuer))
+    names = tuple(f"{vault_config.workload}-{number}" for number in range(workload.desired))
+    return VaultServers(
+        api, place, namespace, vault_config.workload, vault_config.engine, names, roots, token
+    )
 
 
 class Seals(Named[None]):
@@ -104,11 +106,11 @@ class Seals(Named[None]):
     def make(self, name: str) -> None:
         """Seal a server. Raises CannotObserve."""
         self._note(name)
-        done = vault.ask(self._servers.client(name), lambda client: client.sys.seal())
-        if isinstance(done, NetworkFailure):
-            raise CannotObserve(f"the sealing of {name}", self._servers.place.name, str(done))
+        response = vault.ask(self._servers.client(name), lambda client: client.sys.seal())
+        if isinstance(response, NetworkFailure):
+            raise CannotObserve(f"the sealing of {name}", self._servers.place.name, str(response))
 
     def _take_away(self, name: str) -> None:
-        now = vault.member(self._servers.client(name), name)
-        if not isinstance(now, vault.Member) or not now.unsealed:
+        member = vault.member(self._servers.client(name), name)
+        if not isinstance(member, vault.Member) or not member.unsealed:
             self._kill(self._servers.namespace, name)

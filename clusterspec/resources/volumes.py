@@ -20,11 +20,11 @@ def sweep(api: Api, run: Run) -> Iterator[str]:
 
 def being_deleted(api: Api, run: Run) -> Iterator[str]:
     """Yield this run's volumes whose PVCs are gone, but that the provisioner has not deleted yet."""
-    for each in api.list("the volumes of scenarios", _VOLUMES):
-        is_ours = run.has_named(part(each, "spec", "claimRef").get("namespace", ""))
-        is_released = part(each, "status").get("phase") == "Released"
-        if is_ours and is_released and each["spec"].get("persistentVolumeReclaimPolicy") == "Delete":
-            yield each["metadata"]["name"]
+    for volume in api.list("the volumes of scenarios", _VOLUMES):
+        is_ours = run.has_named(part(volume, "spec", "claimRef").get("namespace", ""))
+        is_released = part(volume, "status").get("phase") == "Released"
+        if is_ours and is_released and volume["spec"].get("persistentVolumeReclaimPolicy") == "Delete":
+            yield volume["metadata"]["name"]
 
 
 def discard(api: Api, is_chosen: Callable[[str], bool], labels: Mapping[str, str] | None = None) -> list[str]:
@@ -34,23 +34,23 @@ def discard(api: Api, is_chosen: Callable[[str], bool], labels: Mapping[str, str
     volume may contain existing data. Raises CannotObserve.
     """
     changed: list[str] = []
-    marks = dict(labels or {})
+    extra_labels = dict(labels or {})
     patch = {
         # Without this label, a concurrent scenario would report it as a platform volume that is not retained.
-        "metadata": {"labels": {**marks, _MANAGED_BY: objects.MANAGER}},
+        "metadata": {"labels": {**extra_labels, _MANAGED_BY: objects.MANAGER}},
         "spec": {"persistentVolumeReclaimPolicy": "Delete"},
     }
-    for each in api.list("the volumes of scenarios", _VOLUMES):
-        name, claim = each["metadata"]["name"], part(each, "spec", "claimRef")
-        retained = each["spec"].get("persistentVolumeReclaimPolicy") == "Retain"
-        unmarked = not marks.items() <= part(each, "metadata", "labels").items()
+    for volume in api.list("the volumes of scenarios", _VOLUMES):
+        name, claim_ref = volume["metadata"]["name"], part(volume, "spec", "claimRef")
+        retained = volume["spec"].get("persistentVolumeReclaimPolicy") == "Retain"
+        lacks_labels = not extra_labels.items() <= part(volume, "metadata", "labels").items()
         if (
-            (retained or unmarked)
-            and name == f"pvc-{claim.get('uid')}"
-            and is_chosen(claim.get("namespace", ""))
+            (retained or lacks_labels)
+            and name == f"pvc-{claim_ref.get('uid')}"
+            and is_chosen(claim_ref.get("namespace", ""))
         ):
-            what, kind = f"the removal of the volume {name}", "application/merge-patch+json"
-            reply = objects.answer(api, "PATCH", f"{_VOLUMES}/{name}", what, patch, kind)
-            objects.must_be_taken(api, reply, what)
+            subject, content_type = f"the removal of the volume {name}", "application/merge-patch+json"
+            reply = objects.answer(api, "PATCH", f"{_VOLUMES}/{name}", subject, patch, content_type)
+            objects.must_be_taken(api, reply, subject)
             changed.append(name)
     return changed

@@ -21,9 +21,9 @@ CREDENTIAL = "powerdns-api"
 SUFFIX = ".invalid."
 """Reserved by RFC 6761: no client queries names below it."""
 _TTL = 60
-_SECONDS = 60.0
+_TIMEOUT_SECONDS = 60.0
 _OK = range(200, 300)
-_ABSENT = 404
+_NOT_FOUND = 404
 Send = Callable[[str, str, object], object]
 
 
@@ -36,9 +36,9 @@ class ScratchZone:
 
     def fill(self, count: int) -> frozenset[Record]:
         """Create the zone with `count` records, two per name; return them without SOA and NS. Raises CannotObserve."""
-        records = frozenset(_record(self.name, number) for number in range(count))
-        sets = [_set(one) for one in sorted(records)]
-        zone = {"name": self.name, "kind": "Native", "nameservers": ["ns.invalid."], "rrsets": sets}
+        records = frozenset(_build_record(self.name, number) for number in range(count))
+        rrsets = [_build_rrset(record) for record in sorted(records)]
+        zone = {"name": self.name, "kind": "Native", "nameservers": ["ns.invalid."], "rrsets": rrsets}
         self._send("POST", "/zones", zone)
         return records
 
@@ -59,39 +59,45 @@ class Zones(Named[ScratchZone]):
         return ScratchZone(f"{self._note(self.run.new_name())}{SUFFIX}", self._send)
 
     def _found(self) -> list[str]:
-        there = self._send("GET", "/zones")
-        return [name.removesuffix(SUFFIX) for each in there if (name := str(each["name"])).endswith(SUFFIX)]
+        existing_zones = self._send("GET", "/zones")
+        return [
+            name.removesuffix(SUFFIX)
+            for zone in existing_zones
+            if (name := str(zone["name"])).endswith(SUFFIX)
+        ]
 
     def _take_away(self, name: str) -> None:
-        self._send("DELETE", f"/zones/{name}{SUFFIX}", None, _ABSENT)
+        self._send("DELETE", f"/zones/{name}{SUFFIX}", None, _NOT_FOUND)
 
-    def _send(self, method: str, path: str, body: object = None, *fine: int) -> Any:
+    def _send(self, method: str, path: str, body: object = None, *allowed_statuses: int) -> Any:
         """Send a request, and return its JSON body. Raises CannotObserve unless the status is 2xx or allowed."""
         key = {"X-API-Key": self._key.reveal()}
-        status, said = web.ask(self._vantage, method, self._base + path, body, key, timeout=_SECONDS)
-        if status not in {*_OK, *fine}:
-            why = f"HTTP {status}: {str(said)[:200]}"
-            raise CannotObserve(f"a scenario's zone ({method} {path})", self._vantage.name, why)
-        return said
+        status, response = web.ask(
+            self._vantage, method, self._base + path, body, key, timeout=_TIMEOUT_SECONDS
+        )
+        if status not in {*_OK, *allowed_statuses}:
+            reason = f"HTTP {status}: {str(response)[:200]}"
+            raise CannotObserve(f"a scenario's zone ({method} {path})", self._vantage.name, reason)
+        return response
 
 
 def zones(inventory: Planned, api: Api, node: Vantage, key: Secret, run: Run) -> Zones:
     """Return a zone factory that calls PowerDNS from a node, because its API is internal. Raises CannotObserve."""
     namespace = inventory.services["powerdns"].namespace
-    found = kubernetes.service(api, namespace, inventory.dns.api_service)
-    if found is None:
+    service = kubernetes.service(api, namespace, inventory.dns.api_service)
+    if service is None:
         raise CannotObserve(
             "PowerDNS' API", api.vantage.name, f"there is no Service {namespace}/{inventory.dns.api_service}"
         )
-    return Zones(node, found.cluster_ip, key, run)
+    return Zones(node, service.cluster_ip, key, run)
 
 
-def _set(one: Record) -> dict[str, Any]:
-    records = [{"content": one.data, "disabled": False}]
-    return {"name": one.name, "type": one.rdtype, "ttl": one.ttl, "records": records}
+def _build_rrset(record: Record) -> dict[str, Any]:
+    records = [{"content": record.data, "disabled": False}]
+    return {"name": record.name, "type": record.rdtype, "ttl": record.ttl, "records": records}
 
 
-def _record(zone: str, number: int) -> Record:
+def _build_record(zone: str, number: int) -> Record:
     name = f"host-{number // 2}.{zone}"
     if number % 2:
         return Record(name, "TXT", _TTL, f'"heritage=clusterspec,number={number}"')
