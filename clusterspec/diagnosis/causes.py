@@ -114,7 +114,7 @@ class Naming:
         if not scenario.verdict.red:
             return ()
         evidence = self._get_evidence(scenario)
-        breadths = {slug: each.breadth(evidence.scenario) for slug, each in self._known.items()}
+        breadths = {slug: issue.breadth(evidence.scenario) for slug, issue in self._known.items()}
         too_broad = NONE if _may_follow_from_an_outage(scenario, evidence) else ANY_SCENARIO
         matching_slugs = [
             slug

@@ -79,12 +79,12 @@ class Redactor:
 
     __slots__ = (
         "_cleaned",
+        "_cookie_pattern",
         "_cookies",
         "_generation",
         "_learning",
         "_long",
         "_marks",
-        "_cookie_pattern",
         "_plain",
         "_strong",
         "_values",

@@ -148,9 +148,8 @@ class Images(Named[str]):
                 self._request_expecting("DELETE", f"{_HARBOR}/projects/{path}", _REMOVED)
             return
         manifests = f"/v2/{SHARED}/{IMAGE}/manifests"
-        if (
-            manifest := self._request_expecting("GET", f"{manifests}/{name}", _REMOVED)
-        ).status == HTTPStatus.OK:
+        manifest = self._request_expecting("GET", f"{manifests}/{name}", _REMOVED)
+        if manifest.status == HTTPStatus.OK:
             self._request_expecting("DELETE", f"{manifests}/{digest(manifest.body)}", _REMOVED)
 
     def _request_expecting(self, method: str, path: str, expected: Collection[int]) -> Response:

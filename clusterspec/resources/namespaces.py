@@ -35,8 +35,8 @@ class Scratch:
     _labels: Mapping[str, str]
     _templates: jinja2.Environment
     _progress: Progress = SILENT
-    _collection_paths: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
-    _applied_paths: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
+    _plurals: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
+    _made: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
     _marks: dict[str, str] = field(default_factory=dict[str, str])
 
     @property
@@ -105,7 +105,7 @@ class Scratch:
         collection = self._get_collection_path(document["apiVersion"], kind)
         path = f"{collection.replace(f'/{self.namespace}/', f'/{namespace}/')}/{name}"
         query = f"?fieldManager={objects.MANAGER}&force=true"
-        self._applied_paths[kind.lower(), name] = path
+        self._made[kind.lower(), name] = path
         action, content_type = f"applying {kind} {name}", "application/apply-patch+yaml"
 
         def send_patch() -> BaseHTTPResponse:
@@ -119,26 +119,26 @@ class Scratch:
 
     def delete(self, kind: str, name: str) -> None:
         """Delete a previously applied object, ignoring a missing one. `kind` is case-insensitive."""
-        path = self._applied_paths.get((kind.lower(), name))
+        path = self._made.get((kind.lower(), name))
         if path is None:
-            applied = ", ".join(f"{kind} {name}" for kind, name in self._applied_paths)
+            applied = ", ".join(f"{kind} {name}" for kind, name in self._made)
             raise LookupError(f"no {kind} {name} was applied here; there are: {applied}")
         objects.delete(self._api, path, f"removing {kind} {name}")
 
     def _get_collection_path(self, version: str, kind: str) -> str:
         """Return the path of a kind's collection, from the API's discovery."""
         base = f"/apis/{version}" if "/" in version else f"/api/{version}"
-        if (version, kind) not in self._collection_paths:
+        if (version, kind) not in self._plurals:
             discovery = self._api.get(f"the kinds of {version}", base) or {}
             for resource in discovery.get("resources", []):
                 if "/" not in resource["name"]:
                     scope = f"/namespaces/{self.namespace}" if resource["namespaced"] else ""
-                    self._collection_paths[version, resource["kind"]] = f"{base}{scope}/{resource['name']}"
-        if (version, kind) not in self._collection_paths:
+                    self._plurals[version, resource["kind"]] = f"{base}{scope}/{resource['name']}"
+        if (version, kind) not in self._plurals:
             raise CannotObserve(
                 f"a {kind}", self._api.vantage.name, f"the API does not serve this kind in {version}"
             )
-        return self._collection_paths[version, kind]
+        return self._plurals[version, kind]
 
 
 class Namespaces(Named[Scratch]):

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-import hmac, json
+import hmac
+import json
 import secrets
 from typing import TYPE_CHECKING, cast
 from urllib.parse import parse_qs, quote, urlencode, urlsplit

@@ -27,7 +27,7 @@ _REVOKE = re.compile(r"^(revoke|confirm)$", re.IGNORECASE)
 _ERROR_SELECTOR = ".message-inline.is-danger, .message.is-danger, .hds-alert--color-critical"
 _LOGIN_FAILED = "login failed"
 """The error text for a rejected authorization code. Other errors may be left over from an earlier click."""
-_READ_TOKEN = """() => Object.keys(localStorage).filter(key => key.startsWith("vault-")).map(key => {
+_READ_STORAGE_SCRIPT = """() => Object.keys(localStorage).filter(key => key.startsWith("vault-")).map(key => {
     try { return JSON.parse(localStorage.getItem(key)).token; } catch { return null; }
 }).find(Boolean) ?? "" """
 _AGAIN = 10_000.0
@@ -144,7 +144,7 @@ def held(page: Page, site: Site) -> Held:
     """Return the token stored in the browser."""
     if not site.shows(page):
         page.goto(f"{site.url}/ui/", wait_until="domcontentloaded")
-    return Held(token=str(page.evaluate(_READ_TOKEN)))
+    return Held(token=str(page.evaluate(_READ_STORAGE_SCRIPT)))
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
