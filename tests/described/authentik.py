@@ -74,7 +74,9 @@ def _administer(wire):
         wire.of_copies.add(name.partition(".")[0])
     assert len(list(settings.ends_in_authentik(provider.listed))) == 2
     inventory = SimpleNamespace(credentials=[people.CREDENTIAL])
-    cluster = SimpleNamespace(_inventory=inventory, _observing=nullcontext, _provider=lambda: provider)
+    cluster = SimpleNamespace(
+        _inventory=inventory, _translate_errors=nullcontext, _connect_provider=lambda: provider
+    )
     assert products.Products.enrollments(cluster) == ["made-up"]
 
 

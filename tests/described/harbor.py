@@ -16,7 +16,7 @@ MODULES = {
     harbor: (),
     pages: (),
     # These are for the lab's kind of registry, but for the reference that `make` returns.
-    images: ("tags =", "manifests =", "if (found :=", 'return f"{self._host}/'),
+    images: ("tags =", "manifests =", "manifest = self.", "if manifest.status", 'return f"{self._host}/'),
     registry: ('return _names(get(f"{endpoint',),
 }
 RECORDED = answers("harbor")

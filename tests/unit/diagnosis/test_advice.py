@@ -98,7 +98,7 @@ def test_a_suspect_is_printed_as_one_everywhere_with_a_step_that_only_looks(tmp_
         lines[0]
         == "suspect: EtcdMember node0: EtcdQuorumLost: The only member of etcd is not reachable from the workstation."
     )
-    assert lines[1].startswith("  to check: On node0, see whether etcd runs")
+    assert lines[1].startswith("  to check: On node0, check that etcd is running")
     why = terminal.explained(
         scenario.id, [past.past(document)], document, {one.slug: one for one in run.incidents}
     )
@@ -116,7 +116,7 @@ def test_a_suspect_in_a_saved_run_loses_the_advice_to_restore(tmp_path):
     saved = Cause("EtcdMember nuc", slug, "It is down.", "Restore a snapshot.", suspect=True, slug=slug)
     run = Run("1", "c", "t", "", scenarios=(replace(red(UNSEEN), diagnosis=(saved,), causes=(slug,)),))
     (cause,) = with_causes(run, tmp_path).scenarios[0].diagnosis
-    assert cause.remediation.startswith("On nuc, see whether etcd runs")
+    assert cause.remediation.startswith("On nuc, check that etcd is running")
     assert replace(cause, remediation=saved.remediation) == replace(saved, rule="EtcdQuorumLost")
 
 

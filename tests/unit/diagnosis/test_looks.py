@@ -63,7 +63,7 @@ def test_a_look_sends_each_get_once(monkeypatch: pytest.MonkeyPatch) -> None:
     sent: list[str] = []
     monkeypatch.setattr(Api, "__init__", lambda *_: None)
     monkeypatch.setattr(Api, "request", lambda _, method, path, **__: sent.append(f"{method} {path}"))
-    api = snapshot._AskedOnce()
+    api = snapshot._CachingApi()
     for method, path in (("GET", "/a"), ("GET", "/b"), ("POST", "/a")) * 2:
         api.request(method, path, what=str(len(sent)))
     assert sent == ["GET /a", "GET /b", "POST /a", "POST /a"]

@@ -114,7 +114,7 @@ def test_looks_at_every_server_of_vault_and_at_the_operators() -> None:
 
 def test_a_sealing_pair_that_no_file_has_is_unseen(tmp_path: Path) -> None:
     one = _subject({})
-    with pytest.raises(LookupError, match="no file of the credential sealing_certificate"):
+    with pytest.raises(LookupError, match="no file for the credential sealing_certificate"):
         secrets.COLLECTORS["pair"](one)
     files = {name: Credential(file=tmp_path / name) for name in ("sealing_certificate", "sealing_key")}
     with pytest.raises(FileNotFoundError):

@@ -83,7 +83,7 @@ def test_what_grafana_passes_on_to_loki_is_a_request_of_loki():
             "harbor",
             audit,
             "    users = ",
-            '    found or _every(administration, "/users", dict, mine="1")\n    users = ',
+            '    settings_by_object or _paginate(administration, "/users", dict, mine="1")\n    users = ',
             "no conversation causes",
         ),
         ("loki", logs, 'direction="forward"', 'direction="forward", page=2', "query.page is not described"),

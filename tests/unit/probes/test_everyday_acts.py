@@ -28,10 +28,10 @@ def test_an_error_of_the_server_is_no_refusal(monkeypatch):
 @pytest.mark.parametrize(
     ("status", "body", "advice"),
     [
-        (400, b"", "Let its proxy pass %23 in a path."),
-        (400, b'{"errcode": "M_INVALID_PARAM"}', "Read its log."),
-        (413, b"<html>", "Raise the size limit of its proxy."),
-        (413, b'{"errcode": "M_TOO_LARGE"}', "Raise the size limit of the application."),
+        (400, b"", "Configure the proxy to allow %23 in URL paths."),
+        (400, b'{"errcode": "M_INVALID_PARAM"}', "Read the application's log."),
+        (413, b"<html>", "Raise the request size limit of the proxy."),
+        (413, b'{"errcode": "M_TOO_LARGE"}', "Raise the request size limit of the application."),
     ],
 )
 def test_the_proxy_is_blamed_only_for_an_answer_that_is_not_the_applications(

@@ -149,7 +149,7 @@ def test_what_cannot_be_applied_is_unknown_and_not_a_finding(
     own = makes.make()
     with pytest.raises(jinja2.UndefinedError, match="'name' is undefined"):
         own.apply("pair.yaml")
-    with pytest.raises(CannotObserve, match="the API does not know it in v1"):
+    with pytest.raises(CannotObserve, match="the API does not serve this kind in v1"):
         own.apply("odd.yaml")
     with pytest.raises(LookupError, match="no service tea was applied here; there are: namespace"):
         own.delete("service", "tea")
