@@ -1,4 +1,4 @@
-"""A user's requests to an application's API, at its public name."""
+"""Sends a user's requests to an application's API at its public hostname."""
 
 from __future__ import annotations
 
@@ -23,27 +23,29 @@ if TYPE_CHECKING:
 
 REQUEST_REFUSED = Rule(
     "RequestRefused",
-    summary="An application, or its proxy, refuses what a user does every day.",
-    remediation="Read the log of its proxy, and its own.",
-    failing="The proxy answers an upload with 413.",
-    harmless="The application refuses a stranger the same request.",
+    summary="An application or its proxy rejects an ordinary user request.",
+    remediation="Read the logs of the proxy and the application.",
+    failing="The proxy returns HTTP 413 for an upload.",
+    harmless="The application rejects the same request from an anonymous user.",
 )
 NOT_REFUSED = Rule(
     "NotRefused",
-    summary="Somebody can read or join what is private to another user.",
-    remediation="Check who has access to it.",
-    failing="A visitor can clone a private repository.",
-    harmless="The visitor is sent to the login.",
+    summary="An unauthorized user can access another user's private repository or room.",
+    remediation="Review the access permissions of the repository or room.",
+    failing="An anonymous user can clone a private repository.",
+    harmless="The anonymous user is redirected to the login page.",
 )
 
 
 _TIMEOUT_SECONDS = 30.0
-_REFUSING = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND, *http.REDIRECTS})
+_DENIAL_STATUSES = frozenset(
+    {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND, *http.REDIRECTS}
+)
 
 
 @dataclass(frozen=True, slots=True)
 class Login:
-    """A user who has signed in. headers: with the token of the session."""
+    """A signed-in user, and the HTTP headers that carry the session token."""
 
     user: str
     headers: Mapping[str, str] = field(repr=False)
@@ -51,9 +53,12 @@ class Login:
 
 @dataclass(frozen=True, slots=True)
 class Session:
-    """Each request takes at most 30 s. application: its key, "gitea". headers: with the user's token, if any.
+    """An API session with one application. Requests time out after 30 s, and a failed request raises `Found`.
 
-    `act` is what the user does, in words that follow "a user cannot". A request that fails raises `Found`.
+    application: the application's inventory key, such as "gitea".
+    headers: the headers that carry the user's token, if any.
+
+    The `act` argument of each method describes the action, completing the sentence "a user cannot …".
     """
 
     application: str
@@ -63,38 +68,38 @@ class Session:
     headers: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
 
     def does(self, act: str, method: str, path: str, body: JsonObject | bytes | None = None) -> http.Response:
-        """Return the answer to a request that must succeed."""
+        """Send a request that must succeed, and return the response."""
         reply = self.ask(act, method, path, body)
         if not HTTPStatus.OK <= reply.status < HTTPStatus.MULTIPLE_CHOICES:
-            raise self._refused(act, method, path, reply)
+            raise self._build_request_error(act, method, path, reply)
         return reply
 
     def reads(
         self, act: str, method: str, path: str, body: JsonObject | bytes | None = None
     ) -> dict[str, Any]:
-        """Return the JSON object in such an answer."""
+        """Send a request that must succeed, and return the JSON object in the response."""
         reply = self.does(act, method, path, body)
         if (document := parsed(reply.body)) is None:
-            raise self._refused(act, method, path, reply)
+            raise self._build_request_error(act, method, path, reply)
         return document
 
     def unrefused(self, who: str, act: str, method: str, path: str, remediation: str) -> Iterator[Finding]:
-        """Yield that a request succeeds which must be refused. An error of the server is no refusal."""
+        """Send a request that must be denied, and yield a finding if it succeeds. A server error is not a denial."""
         reply = self.ask(act, method, path, None if method == "GET" else {})
         if HTTPStatus.OK <= reply.status < HTTPStatus.MULTIPLE_CHOICES:
             yield self.finding(NOT_REFUSED, f"{who} can {act}", remediation)
-        elif reply.status not in _REFUSING:
-            raise self._refused(act, method, path, reply)
+        elif reply.status not in _DENIAL_STATUSES:
+            raise self._build_request_error(act, method, path, reply)
 
     def ask(self, act: str, method: str, path: str, body: JsonObject | bytes | None = None) -> http.Response:
-        """Return the answer, with any status."""
-        kind = "application/octet-stream" if isinstance(body, bytes) else "application/json"
+        """Send a request, and return the response regardless of its status."""
+        content_type = "application/octet-stream" if isinstance(body, bytes) else "application/json"
         reply = http.request(
             self.vantage,
             method,
             f"https://{self.host}{path}",
             verify=self.roots,
-            headers={"Content-Type": kind, **self.headers},
+            headers={"Content-Type": content_type, **self.headers},
             body=body if body is None or isinstance(body, bytes) else json.dumps(body).encode(),
             timeout=_TIMEOUT_SECONDS,
         )
@@ -102,31 +107,38 @@ class Session:
             return reply
         if isinstance(body, bytes):
             # A proxy may close the connection before its 413 can be read.
-            said = f"a user cannot {act} of {len(body)} bytes: {reply}"
-            finding = self.finding(REQUEST_REFUSED, said, "Check the size limit of its proxy.")
+            message = f"a user cannot {act} of {len(body)} bytes: {reply}"
+            finding = self.finding(REQUEST_REFUSED, message, "Check the request size limit of the proxy.")
         else:
             finding = self.finding(UNANSWERED, f"a user cannot {act}: {reply}")
-        # By this symptom, the host's broken certificate explains it.
-        is_of_tls = isinstance(reply, Untrusted | TlsFailed)
-        raise Found([replace(finding, symptom="tls", hosts=(self.host,)) if is_of_tls else finding])
+        # The "tls" symptom lets a finding about the host's certificate explain this failure.
+        is_tls_failure = isinstance(reply, Untrusted | TlsFailed)
+        raise Found([replace(finding, symptom="tls", hosts=(self.host,)) if is_tls_failure else finding])
 
     def finding(self, rule: Rule, message: str, remediation: str | None = None) -> Finding:
         """Return a finding about the application."""
         return Finding.of(rule, Ref("Application", "", self.application), message, remediation=remediation)
 
     def found(self, rule: Rule, message: str, remediation: str | None = None) -> Found:
-        """Return the failure with such a finding."""
+        """Return an exception that carries one finding about the application."""
         return Found([self.finding(rule, message, remediation)])
 
-    def _refused(self, act: str, method: str, path: str, reply: http.Response) -> Found:
-        place = path.partition("?")[0]
+    def _build_request_error(self, act: str, method: str, path: str, reply: http.Response) -> Found:
+        bare_path = path.partition("?")[0]
         # The applications' own errors are JSON.
-        is_own, encoded = parsed(reply.body) is not None, [code for code in ("%23", "%2F") if code in place]
+        is_from_application, encoded = (
+            parsed(reply.body) is not None,
+            [code for code in ("%23", "%2F") if code in bare_path],
+        )
         if reply.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-            advice = f"Raise the size limit of {'the application' if is_own else 'its proxy'}."
-        elif reply.status == HTTPStatus.BAD_REQUEST and encoded and not is_own:
-            advice = f"Let its proxy pass {' and '.join(encoded)} in a path."
+            advice = f"Raise the request size limit of {'the application' if is_from_application else 'the proxy'}."
+        elif reply.status == HTTPStatus.BAD_REQUEST and encoded and not is_from_application:
+            advice = f"Configure the proxy to allow {' and '.join(encoded)} in URL paths."
         else:
-            advice = "Read its log." if is_own else "Read the log of its proxy, and its own."
-        said = f"{method} {place} is answered HTTP {reply.status} {' '.join(reply.text[:200].split())}"
-        return self.found(REQUEST_REFUSED, f"a user cannot {act}: {said.strip()}", advice)
+            advice = (
+                "Read the application's log."
+                if is_from_application
+                else "Read the logs of the proxy and the application."
+            )
+        message = f"{method} {bare_path} returned HTTP {reply.status} {' '.join(reply.text[:200].split())}"
+        return self.found(REQUEST_REFUSED, f"a user cannot {act}: {message.strip()}", advice)

@@ -1,8 +1,8 @@
-"""Looks at the platform after a failure: one frozen dataclass of probe values per chapter.
+"""Takes snapshots of the platform after a failure: one frozen dataclass of probe results per category.
 
-A chapter is a module of `diagnosis.chapters` with a dataclass ``Observations`` and a table ``COLLECTORS``, which has
-for each field the function of a `Context` that observes it. Each field is of type ``T | Unavailable``: an exception
-becomes ``Unavailable``. Observing changes nothing, and the result contains no secret.
+Each category is a module in `diagnosis.chapters` with an ``Observations`` dataclass and a ``COLLECTORS`` mapping from
+field names to functions that take a `Context`. Every field has the type ``T | Unavailable``; a collector that raises
+an exception yields ``Unavailable``. Collectors are read-only, and their results contain no secrets.
 """
 
 from __future__ import annotations
@@ -32,17 +32,17 @@ from clusterspec.probes.vantage import Vantage
 
 T = TypeVar("T")
 SECONDS = 30.0
-"""The time limit of all snapshots together."""
+"""Time limit for all snapshots together, in seconds."""
 QUICK = 3.0
 """Time limit of one request, in seconds."""
 API_SECONDS = 10.0
 """Time limit of one request to the API, in seconds; on a busy machine long lists need more than ``QUICK``."""
 ON_NODE = 12.0
 """Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
-_AT_ONCE = 24
-_LATE = "it took more than"
+_WORKER_COUNT = 24
+_TIMEOUT_PREFIX = "it took more than"
 _LISTED_WHOLE = ("daemonsets", "deployments", "ingresses", "nodes", "pods", "statefulsets")
-"""Some chapter needs all objects of these kinds, so the others get theirs from that list."""
+"""Kinds that at least one category lists in full. Other requests for them are served from that cached list."""
 _PLACE_BY_FIELD = {
     ("control_plane", "vip"): "api-vip",
     ("control_plane", "servers"): "api-servers",
@@ -77,48 +77,49 @@ def value_or(value: T | Unavailable | None, otherwise: T) -> T:
 
 
 class Once:
-    """Caches the answers of one snapshot, by the function that asks."""
+    """A thread-safe cache that runs each query only once per snapshot."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
         self._answers: dict[Hashable, Future[Any]] = {}
 
     def __call__(self, key: Hashable, ask: Callable[[], T]) -> T:
-        """Return the answer, or raise the exception, of the first call with this key."""
+        """Return the result, or raise the exception, of the first call with this key."""
         with self._lock:
-            answer = self._answers.get(key)
-            first = answer is None
-            if answer is None:
-                answer = self._answers[key] = Future()
-        if first:
+            future = self._answers.get(key)
+            is_first_call = future is None
+            if future is None:
+                future = self._answers[key] = Future()
+        if is_first_call:
             try:
-                answer.set_result(ask())
+                future.set_result(ask())
             except Exception as error:  # noqa: BLE001 - raised again for every caller
-                answer.set_exception(error)
-        return cast("T", answer.result())
+                future.set_exception(error)
+        return cast("T", future.result())
 
 
-class _AskedOnce(Api):
-    """The API of one snapshot: each kind is listed once, and any other GET reaches the server once."""
+class _CachingApi(Api):
+    """An API client for one snapshot. It lists each kind once and sends every other GET request once."""
 
-    def __init__(self, *given: Any, **named: Any) -> None:
-        super().__init__(*given, **named)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self._once, self._cache = Once(), ListCache(only=_LISTED_WHOLE)
 
-    def request(self, method: str, path: str, *, what: str, **more: Any) -> Any:
-        send = partial(super().request, method, path, what=what, **more)
-        return self._once((path, str(more)), send) if method == "GET" else send()
+    def request(self, method: str, path: str, *, what: str, **options: Any) -> Any:
+        send = partial(super().request, method, path, what=what, **options)
+        return self._once((path, str(options)), send) if method == "GET" else send()
 
 
 @dataclass(frozen=True, slots=True)
 class Context:
-    """The observed platform.
+    """Gives collectors access to the platform.
 
-    vantages: by their names in the inventory; another one may have the place of the public internet.
-    in_pod: the vantage point inside a pod, by namespace and pod. on_node: the one on a node, by the node's name.
-    programs: the supervised services of each machine, by host; None where the provider does not supervise them.
-    administration: sends a GET to the identity provider's administration API, with a path below the realm, or an
-        absolute one (`/admin/...`); None where the inventory has no provider.
+    vantages: the vantage points by inventory name. Another vantage point may substitute for "internet".
+    in_pod: returns the vantage point inside a pod, given its namespace and name.
+    on_node: returns the vantage point on a node, given its name.
+    programs: returns the supervised services of each host; None if the provider does not supervise them.
+    administration: sends a GET to the identity provider's admin API. The path is relative to the realm, or absolute
+    (`/admin/...`). None if the inventory has no identity provider.
     """
 
     inventory: Strict
@@ -131,33 +132,35 @@ class Context:
     once: Once = field(default_factory=Once, repr=False, compare=False)
 
     def ask(self, question: Callable[[Api], T]) -> T:
-        """Return the result of a function for the API; it is called once per snapshot."""
+        """Call a function with the API client, and cache its result for this snapshot."""
         return self.once(question, lambda: question(self.api()))
 
     def workloads(self, *services: str) -> tuple[Workload, ...]:
         """Return the workloads in the namespaces of these services. Raises KeyError if the inventory lacks one."""
-        spaces = {self.inventory.services[each].namespace for each in services}
-        return tuple(each for each in self.ask(kubernetes.workloads) if each.namespace in spaces)
+        namespaces = {self.inventory.services[service].namespace for service in services}
+        return tuple(
+            workload for workload in self.ask(kubernetes.workloads) if workload.namespace in namespaces
+        )
 
     def workloads_called(self, *names: str) -> tuple[Workload, ...]:
         """Return the workloads with one of these names, in all namespaces."""
-        return tuple(each for each in self.ask(kubernetes.workloads) if each.name in names)
+        return tuple(workload for workload in self.ask(kubernetes.workloads) if workload.name in names)
 
     def stranger(self) -> Vantage:
-        """Return the public internet itself. Raises LeftOut if another vantage point has its place."""
+        """Return the real internet vantage point. Raises LeftOut if the inventory has only a substitute."""
         _ = self.inventory.vantages["internet"]
         return self.vantages["internet"]
 
     def api(self) -> Api:
         """Return the API at its VIP, or else on the first control-plane node that answers."""
-        return self.once(Context.api, self._api)
+        return self.once(Context.api, self._connect_api)
 
-    def _api(self) -> Api:
+    def _connect_api(self) -> Api:
         workstation = self.vantages["workstation"]
-        for place in (None, *(str(each.address) for each in self.inventory.controlplanes)):
-            if kubernetes.api_health(workstation, self.kubeconfig, place, timeout=QUICK).answering:
-                return _AskedOnce(self.kubeconfig, workstation, address=place, timeout=API_SECONDS)
-        return _AskedOnce(self.kubeconfig, workstation, timeout=QUICK)
+        for address in (None, *(str(node.address) for node in self.inventory.controlplanes)):
+            if kubernetes.api_health(workstation, self.kubeconfig, address, timeout=QUICK).answering:
+                return _CachingApi(self.kubeconfig, workstation, address=address, timeout=API_SECONDS)
+        return _CachingApi(self.kubeconfig, workstation, timeout=QUICK)
 
 
 Collector = Callable[[Context], object]
@@ -165,49 +168,53 @@ Collector = Callable[[Context], object]
 
 @cache
 def places() -> Mapping[str, Any]:
-    """Return the modules of the chapters with a snapshot, by the chapter's name."""
-    found = (
-        (each.name, importlib.import_module(f"{chapters.__name__}.{each.name}"))
-        for each in pkgutil.iter_modules(chapters.__path__)
+    """Return the modules that define snapshot collectors, keyed by category name."""
+    modules = (
+        (module_info.name, importlib.import_module(f"{chapters.__name__}.{module_info.name}"))
+        for module_info in pkgutil.iter_modules(chapters.__path__)
     )
-    return {name: module for name, module in found if hasattr(module, "COLLECTORS")}
+    return {name: module for name, module in modules if hasattr(module, "COLLECTORS")}
 
 
 def snapshots(context: Context) -> Mapping[str, Any]:
-    """Return the snapshots by the chapters' names, after ``SECONDS`` at most. Never raises."""
+    """Collect the snapshot of every category within ``SECONDS``. Never raises."""
     return _snapshots(
-        context, {name: (each.Observations, each.COLLECTORS) for name, each in places().items()}
+        context, {name: (module.Observations, module.COLLECTORS) for name, module in places().items()}
     )
 
 
 def _snapshots(
-    context: Context, wanted: Mapping[str, tuple[type[Any], Mapping[str, Collector]]], within: float = SECONDS
+    context: Context,
+    categories: Mapping[str, tuple[type[Any], Mapping[str, Collector]]],
+    within: float = SECONDS,
 ) -> Mapping[str, Any]:
-    late = Unavailable(f"{_LATE} {within:g} s")
-    values = {(chapter, name): late for chapter, (_, collectors) in wanted.items() for name in collectors}
-    found: dict[tuple[str, str], object] = {**values}
-    asked: queue.SimpleQueue[tuple[tuple[str, str], Collector]] = queue.SimpleQueue()
-    for chapter, name in values:
-        asked.put(((chapter, name), wanted[chapter][1][name]))
+    timed_out = Unavailable(f"{_TIMEOUT_PREFIX} {within:g} s")
+    defaults = {
+        (chapter, name): timed_out for chapter, (_, collectors) in categories.items() for name in collectors
+    }
+    collected: dict[tuple[str, str], object] = {**defaults}
+    pending: queue.SimpleQueue[tuple[tuple[str, str], Collector]] = queue.SimpleQueue()
+    for chapter, name in defaults:
+        pending.put(((chapter, name), categories[chapter][1][name]))
 
     def work() -> None:
         with contextlib.suppress(queue.Empty):
             while True:
-                place, collector = asked.get_nowait()
-                found[place] = tried(partial(_collect_field, place, collector, context))
+                key, collector = pending.get_nowait()
+                collected[key] = tried(partial(_collect_field, key, collector, context))
 
     # Daemon threads, because one that hangs must not keep the process alive.
-    workers = [threading.Thread(target=work, name="snapshot", daemon=True) for _ in range(_AT_ONCE)]
+    workers = [threading.Thread(target=work, name="snapshot", daemon=True) for _ in range(_WORKER_COUNT)]
     for worker in workers:
         worker.start()
     deadline = deadlines.Deadline(within)
     for worker in workers:
         while worker.is_alive() and deadline.remaining:
             worker.join(deadline.remaining)
-    now = dict(found)
+    at_deadline = dict(collected)
     return {
-        chapter: kind(**{name: now[chapter, name] for name in collectors})
-        for chapter, (kind, collectors) in wanted.items()
+        chapter: kind(**{name: at_deadline[chapter, name] for name in collectors})
+        for chapter, (kind, collectors) in categories.items()
     }
 
 
@@ -219,16 +226,18 @@ def _collect_field(key: tuple[str, str], collector: Collector, context: Context)
 
 
 def ran_out_of_time(snapshot: Any) -> bool:
-    """Tell whether the time limit of all snapshots ended before a field of this one was observed."""
-    values = (getattr(snapshot, each.name) for each in dataclasses.fields(snapshot))
-    return any(isinstance(each, Unavailable) and each.because.startswith(_LATE) for each in values)
+    """Return whether the overall time limit expired before all fields of this snapshot were collected."""
+    values = (getattr(snapshot, snapshot_field.name) for snapshot_field in dataclasses.fields(snapshot))
+    return any(
+        isinstance(value, Unavailable) and value.because.startswith(_TIMEOUT_PREFIX) for value in values
+    )
 
 
-def tried(ask: Callable[[], T]) -> T | Unavailable:
+def tried(probe: Callable[[], T]) -> T | Unavailable:
     """Return the observation; an exception becomes `Unavailable`."""
     try:
-        return ask()
-    except Exception as error:  # noqa: BLE001 - recorded as unseen
+        return probe()
+    except Exception as error:  # noqa: BLE001 - recorded as unavailable
         return Unavailable(f"{type(error).__name__}: {error}")
 
 
@@ -236,16 +245,16 @@ def described(snapshot: Any) -> str:
     """Return a snapshot as text, with one value per line below each field."""
     return "\n".join(
         line
-        for each in dataclasses.fields(snapshot)
-        for line in _lines(each.name, getattr(snapshot, each.name))
+        for snapshot_field in dataclasses.fields(snapshot)
+        for line in _format_field(snapshot_field.name, getattr(snapshot, snapshot_field.name))
     )
 
 
-def _lines(name: str, value: object) -> Iterator[str]:
+def _format_field(name: str, value: object) -> Iterator[str]:
     yield f"== {name.replace('_', ' ')}"
     if isinstance(value, Mapping):
         pairs = cast("Mapping[object, object]", value).items()
-        yield from (f"{key}: {describe(one)}" for key, one in pairs)
+        yield from (f"{key}: {describe(entry)}" for key, entry in pairs)
     elif isinstance(value, tuple | frozenset):
         yield from map(str, cast("frozenset[object]", value))
     else:

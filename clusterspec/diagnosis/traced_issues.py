@@ -1,8 +1,8 @@
-"""The known issues that tracing or a rule finds, in `traced_issues.tsv`. Pins, tags and saved runs refer to them.
+"""Loads the known issues in `traced_issues.tsv`. Pins files, tags and saved runs refer to their slugs.
 
-`signatures` says which traced cause is which.
-The column ``rule`` is the aspect (``*``: any) that a repository violates in
-the scenario ``about``. A row with neither is what no observation shows; only `clusterspec explain` has it.
+An issue is detected either by root cause tracing (see `signatures`) or by a repository check. For a repository check,
+the ``about`` column is the scenario and the ``rule`` column is the violated aspect (``*`` for any). The remaining
+rows cannot be detected and appear only in `clusterspec explain`.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from clusterspec.reports.model import Cause
 
 
 @cache
-def _rows() -> tuple[Mapping[str, str], ...]:
+def _read_rows() -> tuple[Mapping[str, str], ...]:
     lines = Path(__file__).with_suffix(".tsv").read_text(encoding="utf-8").splitlines()
     rows = csv.DictReader(lines, delimiter="\t", quoting=csv.QUOTE_NONE)
     return tuple({key: "" if value == "-" else value for key, value in row.items()} for row in rows)
@@ -28,19 +28,19 @@ def _rows() -> tuple[Mapping[str, str], ...]:
 
 def issues() -> tuple[KnownIssue, ...]:
     """Return the rows as known issues."""
-    return tuple(map(_issue, _rows()))
+    return tuple(map(_parse_issue, _read_rows()))
 
 
-def _issue(row: Mapping[str, str]) -> KnownIssue:
+def _parse_issue(row: Mapping[str, str]) -> KnownIssue:
     return KnownIssue(
         *(row[column] for column in ("slug", "symptom", "cause", "remediation")),
         matches={"": never, "*": contradicted}.get(row["rule"]) or contradicted_in(row["rule"]),
         about=tuple(row["about"].split()),
         reproduce=row["fault"] and f"clusterspec lab run --profile conformance --fault {row['fault']}",
-        unproven="" if row["fault"] else "No fault of the lab has it.",
+        unproven="" if row["fault"] else "No lab fault reproduces this issue.",
     )
 
 
 def with_slug(cause: Cause) -> Cause:
-    """Return a cause of the walk with the first slug that fits it."""
+    """Return a traced cause with the slug of the first matching signature."""
     return replace(cause, slug=signatures.slug_of(finding_of(cause)))

@@ -1,7 +1,7 @@
 """Removes secrets from everything that a run writes, in two stages.
 
 ``Redactor.text`` replaces known values and patterns of secrets (``redaction.shapes``) in each text as it is
-recorded, and ``Redactor.scrubbed`` in archives. ``Redactor.leaks`` searches each finished file for known values
+recorded, and archives are redacted too. ``Redactor.leaks`` searches each finished file for known values
 in any nesting of encodings (``redaction.encodings``), and ``reports.store`` refuses to write a file that holds one.
 
 Not found: a secret in the pixels of a screenshot, one that is split over several texts, hashed or encrypted, and
@@ -23,28 +23,28 @@ from clusterspec.redaction.needles import Needles
 
 WITHHELD = "[withheld: this text could not be checked for secrets]"
 STRONG = 8
-"""A known value of at least this many characters is not an ordinary word by accident."""
-_LINE = 16
+"""Minimum length at which a known secret is unlikely to match an ordinary word by accident."""
+_MIN_LINE_LENGTH = 16
 """A line of a multi-line secret (a PEM key) is itself a secret if it has at least this length."""
-_CUT_FROM = 48
-_CUT = 24
+_LONG_SECRET_LENGTH = 48
+_TRUNCATED_LENGTH = 24
 """The first and last characters of a long secret are secrets too, since tools truncate long values."""
-_PIECE = 12
-"""So many characters at the beginning or end of a long secret are recognised where a text was cut."""
-_COMMON = re.compile(r"[\w+]+://|eyJ|[{\[-]|[\w.-]+:\s")
-"""Public texts begin like these secrets: a URL, a JWT, JSON, YAML."""
+_MIN_FRAGMENT_LENGTH = 12
+"""Minimum length of a secret's prefix or suffix that is recognized in truncated text."""
+_COMMON_PREFIX = re.compile(r"[\w+]+://|eyJ|[{\[-]|[\w.-]+:\s")
+"""Prefixes that secrets share with ordinary text: URLs, JWTs, JSON and YAML."""
 _CERTIFICATE = "-----BEGIN CERTIFICATE"
 _HOST_KEY = re.compile(r"(?:@[\w-]+\s+)?\S+\s+(?:sk-)?(?:ssh|ecdsa)-\S+\s+AAAA[A-Za-z0-9+/=]+(?:\s.*)?")
-"""A line of `known_hosts`. It begins with a server's name and address, which messages need."""
-_RUNS = re.compile(
+"""Matches a `known_hosts` line. Its hostname and address must stay readable in messages."""
+_ENCODED_SPANS = re.compile(
     r"[A-Za-z0-9+/_-]{12,}={0,2}|[^\s\"'<>=#,;(){}\[\]]*%[0-9A-Fa-f]{2}[^\s\"'<>=#,;(){}\[\]]*"
 )
-"""Where a secret can occur in an encoding that ``encodings.forms`` lacks: base64 and URL escapes."""
+"""Matches base64 and URL-encoded spans, which may hide a secret in an encoding that was not precomputed."""
 _INSIDE = "\0"
-"""Stands for a short secret inside a name. A cleaned text has none of its own."""
+"""Placeholder for a short secret inside a name. Cleaned text never contains this character."""
 _NAME = re.compile(r"[\w\0]+(?:[.-][\w\0]+)*")
 _LINES = re.compile(r"[^\n]+")
-_REMEMBERED = 20_000
+_MAX_CACHED_TEXTS = 20_000
 """The largest number of redacted texts in the cache."""
 
 
@@ -79,12 +79,12 @@ class Redactor:
 
     __slots__ = (
         "_cleaned",
+        "_cookie_pattern",
         "_cookies",
         "_generation",
         "_learning",
         "_long",
         "_marks",
-        "_of_cookies",
         "_plain",
         "_strong",
         "_values",
@@ -92,9 +92,9 @@ class Redactor:
     )
 
     def __init__(self, secrets: Iterable[tuple[str, str]] = (), cookies: Iterable[str] = ()) -> None:
-        """cookies: names of the session cookies of applications."""
+        """Register (name, value) pairs of secrets. `cookies` names the applications' session cookies."""
         self._cookies = frozenset(cookies)
-        self._of_cookies = shapes.of_cookies(self._cookies)
+        self._cookie_pattern = shapes.of_cookies(self._cookies)
         self._strong = Needles()
         self._weak: dict[str, str] = {}
         self._long: dict[str, str] = {}
@@ -126,92 +126,92 @@ class Redactor:
         An empty value, a certificate and ssh's host keys are ignored. A value shorter than ``STRONG`` is only replaced
         where it is a whole word, and is listed in ``weak``.
         """
-        whole, _ = words.decoded(value) if isinstance(value, bytes) else (value, True)
+        secret, _ = words.decoded(value) if isinstance(value, bytes) else (value, True)
         raw = value if isinstance(value, bytes) else value.encode("utf-8", "surrogatepass")
-        if not whole.strip() or _is_public(whole):
+        if not secret.strip() or _is_public(secret):
             return
         with self._learning:
-            if whole not in self._values:
-                self._learn(name, whole, raw)
+            if secret not in self._values:
+                self._learn(name, secret, raw)
 
-    def _learn(self, name: str, whole: str, raw: bytes) -> None:
+    def _learn(self, name: str, secret: str, raw: bytes) -> None:
         # Other threads may be reading: each dictionary is replaced, never changed.
         strong, plain, weak, long = self._strong, self._plain, dict(self._weak), dict(self._long)
-        for part in _parts(whole):
+        for part in _split_secret(secret):
             if len(part) < STRONG:
                 weak.setdefault(part, name)
                 continue
             for form in encodings.forms(part):
                 strong.add(form.encode("utf-8", "surrogatepass"), name)
-            for each in (part, words.clean(part), part.replace(" ", "+")):
-                plain.add(each.encode("utf-8", "surrogatepass"), name)
-            if len(part) >= _LINE and not _COMMON.match(part):
+            for variant in (part, words.clean(part), part.replace(" ", "+")):
+                plain.add(variant.encode("utf-8", "surrogatepass"), name)
+            if len(part) >= _MIN_LINE_LENGTH and not _COMMON_PREFIX.match(part):
                 long.setdefault(part, name)
-        if len(whole.strip()) >= STRONG:
+        if len(secret.strip()) >= STRONG:
             for form in encodings.base64_forms(raw):
                 strong.add(form.encode(), name)
         self._weak, self._long = weak, long
-        self._values = {**self._values, whole: name}
+        self._values = {**self._values, secret: name}
         self._marks.append(_Generation(len(strong), len(plain), len(weak)))
         self._generation += 1
 
     def known_since(self, number: int) -> tuple[tuple[str, str], ...]:
-        """The secrets after the first ``number`` of them, for another process of the run.
+        """Return the secrets registered after the first ``number``, to share with another process of the run.
 
-        They must never be written to a file on the way.
+        The caller must never write them to a file.
         """
         return tuple((name, value) for value, name in islice(self._values.items(), number, None))
 
     def text(self, value: str) -> str:
-        """The text, cleaned (``text.clean``) and without secrets. Never raises: fails closed."""
+        """Return the text cleaned (``text.clean``) and redacted. On any error, the whole text is withheld."""
         # Most texts of a run occur again. A cached text is searched only for secrets registered since.
-        since, before = self._cleaned.get(value, (-1, ""))
+        since, redacted = self._cleaned.get(value, (-1, ""))
         generation = self._generation  # another thread may learn a secret meanwhile
         try:
             if since < 0 or self.affected(value.encode("utf-8", "backslashreplace"), since):
-                before = self._redact(words.clean(value))
+                redacted = self._redact(words.clean(value))
         except Exception:  # noqa: BLE001 - an unchecked text must not be written
             return WITHHELD
-        if since < 0 and len(self._cleaned) >= _REMEMBERED:
+        if since < 0 and len(self._cleaned) >= _MAX_CACHED_TEXTS:
             self._cleaned.clear()
-        self._cleaned[value] = (generation, before)
-        return before
+        self._cleaned[value] = (generation, redacted)
+        return redacted
 
     def affected(self, content: bytes, since: int) -> bool:
         """Whether these bytes may hold a secret registered after this generation, and must be redacted again."""
         return len(self._weak) > self._marks[since].weak or bool(self.leaks(content, since))
 
     def leaks(self, content: bytes, since: int = 0, *, recurs: bool = True) -> tuple[str, ...]:
-        """Names of the known secrets in these bytes, in any encoding. Sorted, unique.
+        """Return the sorted, unique names of the known secrets that occur in these bytes in any encoding.
 
-        ``since``: only secrets registered after this generation. ``recurs``: whether the same bytes may be searched
-        again, so that it pays to keep them decoded.
+        since: search only for secrets registered after this generation.
+        recurs: the same bytes may be searched again, so their decoded form is worth caching.
         """
         if self._generation == since > 0:
             return ()
         mark = self._marks[since]
-        found = set(self._strong.within(content, mark.strong).values())
-        found |= self._decoded_leaks(content, mark.plain, recurs=recurs)
+        names = set(self._strong.within(content, mark.strong).values())
+        names |= self._find_encoded_leaks(content, mark.plain, recurs=recurs)
         if not since and b"PRIVATE KEY-----" in content and _holds_private_key(content):
-            found.add("private key")
-        return tuple(sorted(found))
+            names.add("private key")
+        return tuple(sorted(names))
 
     def leaks_packed(self, content: bytes) -> tuple[str, ...]:
-        """As ``leaks``, also inside zip and gzip. An archive that cannot be unpacked counts as a leak."""
-        found = set(self.leaks(content))
+        """Return the known secrets in a file, including inside zip and gzip. An unreadable archive counts as a leak."""
+        names = set(self.leaks(content))
         try:
             for part in packed.unpacked(content):
-                found.update(self.leaks(part))
+                names.update(self.leaks(part))
         except Exception:  # noqa: BLE001 - a broken or oversized archive cannot be checked: fail closed
-            found.add("an archive that could not be checked")
-        return tuple(sorted(found))
+            names.add("an archive that could not be checked")
+        return tuple(sorted(names))
 
     def scrubbed(self, content: bytes) -> bytes | None:
-        """A zip or PNG without secrets; None for other formats."""
+        """Return a redacted copy of a zip or PNG file, or None for other formats."""
         return packed.rewritten(content, self.text, self.document)
 
     def document(self, value: str) -> str:
-        """As ``text``, for JSON: the values of fields such as ``password`` are replaced too."""
+        """Redact a JSON document like ``text``, and also replace the values of fields such as ``password``."""
         try:
             before = json.loads(value)
             after = shapes.document(before, self.text, self._cookies)
@@ -222,7 +222,7 @@ class Redactor:
         return self.text(value if after == before else json.dumps(after, ensure_ascii=False))
 
     def data(self, value: Any) -> Any:
-        """As ``document``, for JSON values: all texts and keys in them. Never raises."""
+        """Redact all strings and keys in a parsed JSON value. Never raises."""
         try:
             after = shapes.document(value, self.text, self._cookies)
             return (
@@ -234,57 +234,65 @@ class Redactor:
             return WITHHELD
 
     def _redact(self, value: str) -> str:
-        value = self._without_pieces(value)
-        # A pattern of all forms would be slow; hardly any text contains one.
-        found = self._strong.within(value.encode("utf-8", "surrogatepass"))
-        names = {form.decode("utf-8", "surrogatepass"): name for form, name in found.items()}
+        value = self._redact_fragments(value)
+        # A regular expression for all secrets would be slow, so build one only for those that occur in this text.
+        occurrences = self._strong.within(value.encode("utf-8", "surrogatepass"))
+        names = {form.decode("utf-8", "surrogatepass"): name for form, name in occurrences.items()}
         strong = sorted(names, key=len, reverse=True)
         weak = sorted((form for form in self._weak if form in value), key=len, reverse=True)
         if strong or weak:
-            either = [*map(re.escape, strong), *(rf"(?<!\w){re.escape(form)}(?!\w)" for form in weak)]
+            alternatives = [*map(re.escape, strong), *(rf"(?<!\w){re.escape(form)}(?!\w)" for form in weak)]
             names = self._weak | names
-            value = re.sub("|".join(either), lambda one: _mark(one, names[one[0]]), value)
-            value = (
-                _NAME.sub(lambda one: "[redacted]" if _INSIDE in one[0] else one[0], value) if weak else value
+            value = re.sub(
+                "|".join(alternatives), lambda match: _choose_replacement(match, names[match[0]]), value
             )
-        value = self._of_cookies.sub(r"\g<keep>[redacted: cookie]", shapes.redacted(value))
-        if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
-            value = _RUNS.sub(self._unless_it_leaks, value)
-            if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
-                value = _LINES.sub(self._unless_it_leaks, value)
-                if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
+            value = (
+                _NAME.sub(lambda match: "[redacted]" if _INSIDE in match[0] else match[0], value)
+                if weak
+                else value
+            )
+        value = self._cookie_pattern.sub(r"\g<keep>[redacted: cookie]", shapes.redacted(value))
+        if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
+            value = _ENCODED_SPANS.sub(self._redact_leaking_match, value)
+            if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
+                value = _LINES.sub(self._redact_leaking_match, value)
+                if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
                     return WITHHELD
         return value
 
-    def _without_pieces(self, value: str) -> str:
-        """Replace the beginnings and ends of long secrets, which remain where a tool cut a text."""
+    def _redact_fragments(self, value: str) -> str:
+        """Replace prefixes and suffixes of long secrets, which remain when a tool truncates its output."""
         for secret, name in self._long.items():
             mark = f"[redacted: {name}]"
-            if secret[:_PIECE] in value:
-                value = _without_beginning(value, secret, mark)
-            if secret[-_PIECE:] in value:
-                value = _without_beginning(value[::-1], secret[::-1], mark[::-1])[::-1]
+            if secret[:_MIN_FRAGMENT_LENGTH] in value:
+                value = _redact_prefixes(value, secret, mark)
+            if secret[-_MIN_FRAGMENT_LENGTH:] in value:
+                value = _redact_prefixes(value[::-1], secret[::-1], mark[::-1])[::-1]
         return value
 
-    def _decoded_leaks(self, content: bytes, first: int = 0, *, recurs: bool = True) -> set[str]:
-        """Names of the known secrets, from the ``first`` on, in these bytes after decoding every encoding."""
+    def _find_encoded_leaks(self, content: bytes, first: int = 0, *, recurs: bool = True) -> set[str]:
+        """Decode the content, and return the names of the known secrets in it, skipping the ``first`` oldest."""
         if len(self._plain) <= first:
             return set()
         return set(self._plain.within(encodings.decoded(content, recurs=recurs), first).values())
 
-    def _unless_it_leaks(self, found: re.Match[str]) -> str:
-        names = self._decoded_leaks(found[0].encode("utf-8", "backslashreplace"))
-        return f"[redacted: {min(names)}]" if names else found[0]
+    def _redact_leaking_match(self, match: re.Match[str]) -> str:
+        names = self._find_encoded_leaks(match[0].encode("utf-8", "backslashreplace"))
+        return f"[redacted: {min(names)}]" if names else match[0]
 
 
-def _mark(found: re.Match[str], name: str) -> str:
-    """The rest of a name would tell a short secret, as in `db.[redacted: PASSWORD]-shop.svc`, so it goes too."""
+def _choose_replacement(match: re.Match[str], name: str) -> str:
+    """Return the replacement for a matched secret.
+
+    The rest of a name such as `db.[redacted: PASSWORD]-shop.svc` could reveal a short secret, so the whole name is
+    marked for redaction.
+    """
     before, after = (
-        found.string[max(found.start() - 2, 0) : found.start()],
-        found.string[found.end() : found.end() + 2],
+        match.string[max(match.start() - 2, 0) : match.start()],
+        match.string[match.end() : match.end() + 2],
     )
     is_inside = re.fullmatch(r"\w[.-]", before) or re.fullmatch(r"[.-]\w", after)
-    return _INSIDE if len(found[0]) < STRONG and is_inside else f"[redacted: {name}]"
+    return _INSIDE if len(match[0]) < STRONG and is_inside else f"[redacted: {name}]"
 
 
 def _is_public(value: str) -> bool:
@@ -294,23 +302,29 @@ def _is_public(value: str) -> bool:
     return bool(lines) and all(map(_HOST_KEY.fullmatch, lines))
 
 
-def _parts(whole: str) -> list[str]:
-    """The value, and those parts of it that are secrets too."""
-    parts = [whole, whole.strip(), *encodings.meanings(whole)]
-    lines = [line.strip() for line in whole.splitlines()]
+def _split_secret(secret: str) -> list[str]:
+    """Return the value and the parts of it that must also be treated as secrets."""
+    parts = [secret, secret.strip(), *encodings.meanings(secret)]
+    lines = [line.strip() for line in secret.splitlines()]
     if len(lines) > 1:
         # A PEM key is often indented or folded; its first and last lines are not secret.
-        return parts + [line for line in lines if len(line) >= _LINE and not line.startswith("-----")]
-    return [*parts, whole[:_CUT], whole[-_CUT:]] if len(whole) >= _CUT_FROM else parts
+        return parts + [
+            line for line in lines if len(line) >= _MIN_LINE_LENGTH and not line.startswith("-----")
+        ]
+    return (
+        [*parts, secret[:_TRUNCATED_LENGTH], secret[-_TRUNCATED_LENGTH:]]
+        if len(secret) >= _LONG_SECRET_LENGTH
+        else parts
+    )
 
 
-def _without_beginning(text: str, secret: str, mark: str) -> str:
-    at = text.find(secret[:_PIECE])
-    while at >= 0:
-        same = (a == b for a, b in zip(text[at:], secret, strict=False))
-        end = at + sum(takewhile(bool, same))
-        text = text[:at] + mark + text[end:]
-        at = text.find(secret[:_PIECE], at + len(mark))
+def _redact_prefixes(text: str, secret: str, mark: str) -> str:
+    start = text.find(secret[:_MIN_FRAGMENT_LENGTH])
+    while start >= 0:
+        same = (a == b for a, b in zip(text[start:], secret, strict=False))
+        end = start + sum(takewhile(bool, same))
+        text = text[:start] + mark + text[end:]
+        start = text.find(secret[:_MIN_FRAGMENT_LENGTH], start + len(mark))
     return text
 
 

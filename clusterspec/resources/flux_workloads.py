@@ -1,4 +1,4 @@
-"""A Deployment that Flux applies, stopped for a while."""
+"""Temporarily stops a Deployment that Flux manages."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ _MERGE = "application/merge-patch+json"
 
 @contextlib.contextmanager
 def stopped(api: Api, namespace: str, name: str, timeouts: Timeouts) -> Generator[None]:
-    """Have no pod of the Deployment for the time of the block. Raises CannotObserve, NeverHappened.
+    """Scale a Deployment to zero for the duration of the block. Raises CannotObserve or NeverHappened.
 
-    Flux starts it again, and so takes its replicas back: they must not count as changed by hand.
+    Flux scales it back up and so regains ownership of `replicas`, which would otherwise count as a manual edit.
     """
     path = f"/apis/apps/v1/namespaces/{namespace}/deployments/{name}"
     deployment = api.get(f"Deployment {namespace}/{name}", path) or {}
@@ -40,20 +40,20 @@ def stopped(api: Api, namespace: str, name: str, timeouts: Timeouts) -> Generato
         _reconcile(api, deployment)
     eventually(
         lambda: kubernetes.deployment(api, namespace, name),
-        lambda found: found is not None and found.current and 0 < found.desired == found.ready,
+        lambda workload: workload is not None and workload.current and 0 < workload.desired == workload.ready,
         expected=f"{namespace}/{name} runs again",
         timeouts=timeouts,
     )
 
 
-def _reconcile(api: Api, applied: JsonObject) -> None:
+def _reconcile(api: Api, resource: JsonObject) -> None:
     """Ask Flux to apply the Kustomization of this object now."""
-    labels = part(applied, "metadata", "labels")
+    labels = part(resource, "metadata", "labels")
     kustomizations = f"/apis/kustomize.{GROUP}/v1/namespaces/{labels[OWNER_SPACE]}/kustomizations"
-    asked = {"reconcile.fluxcd.io/requestedAt": datetime.now(UTC).isoformat()}
-    _patch(api, f"{kustomizations}/{labels[OWNER]}", {"metadata": {"annotations": asked}})
+    annotations = {"reconcile.fluxcd.io/requestedAt": datetime.now(UTC).isoformat()}
+    _patch(api, f"{kustomizations}/{labels[OWNER]}", {"metadata": {"annotations": annotations}})
 
 
 def _patch(api: Api, path: str, patch: JsonObject) -> None:
-    what = f"a change of {path}"
-    objects.must_be_taken(api, objects.answer(api, "PATCH", path, what, patch, _MERGE), what)
+    subject = f"a change of {path}"
+    objects.must_be_taken(api, objects.answer(api, "PATCH", path, subject, patch, _MERGE), subject)

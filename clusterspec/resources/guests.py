@@ -1,4 +1,4 @@
-"""Programs that a scenario runs on another machine, each in a folder of its own. They also end without a removal."""
+"""Runs helper programs on another machine, each in its own directory. They time out even if never cleaned up."""
 
 from __future__ import annotations
 
@@ -12,19 +12,21 @@ from clusterspec.resources.base import Named
 from clusterspec.resources.run import Run
 
 _FOLDERS = "/tmp"  # noqa: S108 - mkdir fails if the name exists
-_LONGEST = 1800
-_STARTS = Timeouts(within=60.0, every=1.0)
+_MAX_RUNTIME_SECONDS = 1800
+_STARTUP_TIMEOUTS = Timeouts(within=60.0, every=1.0)
 _ENTER = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
-# Other users can traverse the folder, and a program may log a generated password.
-_START = f'(umask 077; : >log); setsid timeout {_LONGEST} "$@" >log 2>&1 </dev/null & echo $! >pid'
-# By now the number may be that of another process.
-_RUNS = '[ -f pid ] && [ "/proc/$(cat pid)/cwd" -ef . ]'
-_STOP = f'if {_RUNS}; then kill "$(cat pid)"; fi; while {_RUNS}; do sleep 0.1; done'
+# The log is private because other users can traverse the directory and it may contain a generated password.
+_START = (
+    f'(umask 077; : >log); setsid timeout {_MAX_RUNTIME_SECONDS} "$@" >log 2>&1 </dev/null & echo $! >pid'
+)
+# Also check the working directory, because the PID may have been reused.
+_IS_RUNNING = '[ -f pid ] && [ "/proc/$(cat pid)/cwd" -ef . ]'
+_STOP = f'if {_IS_RUNNING}; then kill "$(cat pid)"; fi; while {_IS_RUNNING}; do sleep 0.1; done'
 
 
 @dataclass(frozen=True, slots=True)
 class Guest:
-    """The folder of one program. Every method raises CannotObserve."""
+    """One helper program and its working directory. Every method can raise CannotObserve."""
 
     machine: Vantage
     name: str
@@ -32,7 +34,7 @@ class Guest:
 
     @property
     def folder(self) -> str:
-        """Its path on the machine."""
+        """The path of the working directory on the machine."""
         return f"{_FOLDERS}/{self.name}"
 
     def write(self, path: str, content: bytes) -> None:
@@ -48,39 +50,39 @@ class Guest:
         self.shell(_START, self.program, *arguments)
 
     def stop(self) -> None:
-        """End the program, and wait for that."""
+        """Stop the program, and wait for it to exit."""
         self.shell(_STOP)
 
     def must_run(self) -> None:
-        """Raise with the end of its output if the program has ended."""
-        self.shell(f"{_RUNS} || {{ tail -n 3 log >&2; exit 1; }}")
+        """Raise CannotObserve with the last lines of the log if the program has exited."""
+        self.shell(f"{_IS_RUNNING} || {{ tail -n 3 log >&2; exit 1; }}")
 
     def wait(self, expected: str, attempt: Callable[[], object]) -> None:
-        """Repeat an attempt until it can observe the program."""
-        eventually(lambda: (self.must_run(), attempt()), bool, expected=expected, timeouts=_STARTS)
+        """Retry `attempt` until it succeeds while the program is running."""
+        eventually(lambda: (self.must_run(), attempt()), bool, expected=expected, timeouts=_STARTUP_TIMEOUTS)
 
     def shell(self, script: str, *arguments: str, stdin: bytes | None = None) -> str:
         """Return the output of a script that runs in the folder."""
-        done = self.machine.run(["sh", "-c", _ENTER + script, self.folder, *arguments], stdin=stdin)
-        if done.returncode:
-            raise CannotObserve(self.program, self.machine.name, done.stderr.strip() or "a command failed")
-        return done.stdout
+        process = self.machine.run(["sh", "-c", _ENTER + script, self.folder, *arguments], stdin=stdin)
+        if process.returncode:
+            raise CannotObserve(self.program, self.machine.name, process.stderr.strip() or "a command failed")
+        return process.stdout
 
 
 class Guests(Named[Guest]):
-    """Creates the folders on one machine."""
+    """Creates and removes the working directories of helper programs on one machine."""
 
-    gone = "the scenario's programs have ended"
+    gone = "the scenario's programs have exited"
 
     def __init__(self, machine: Vantage, run: Run) -> None:
         super().__init__(run)
         self.machine = machine
 
     def make(self, program: str) -> Guest:
-        """Create the folder for a program of PATH or ~/.local/bin. Raises CannotObserve if it is in neither."""
+        """Create a directory for a program in PATH or ~/.local/bin. Raises CannotObserve if it is not installed."""
         guest = Guest(self.machine, self._note(self.run.new_name()), program)
-        if (done := self.machine.run(["mkdir", "-m", "711", guest.folder])).returncode:
-            raise CannotObserve(program, self.machine.name, str(done))
+        if (process := self.machine.run(["mkdir", "-m", "711", guest.folder])).returncode:
+            raise CannotObserve(program, self.machine.name, str(process))
         guest.shell('command -v "$1" || { echo "it is not installed there" >&2; exit 1; }', program)
         return guest
 

@@ -1,4 +1,4 @@
-"""A Lease in the cluster that each process of a run renews, so that runs on other machines know that it lives."""
+"""Each process of a run renews a Kubernetes Lease, so that runs on other machines can tell that it is active."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from clusterspec.resources import objects
 from clusterspec.resources.run import OLD, PREFIX, Run
 
 EVERY, LASTS = 60.0, 600
-"""Seconds between two renewals, and after which a Lease that is not renewed has expired."""
+"""The renewal interval and the duration of the Lease, in seconds."""
 _PATH = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
-_WHAT = "the Leases of runs"
+_SUBJECT = "the Leases of runs"
 RIGHTS = tuple(
     Right(verb, "leases.coordination.k8s.io", "default") for verb in ("create", "delete", "list", "patch")
 )
-"""What creating anything needs, because the run then has a Lease."""
+"""RBAC permissions needed by any run that creates resources, because such a run holds a Lease."""
 
 
 class RunLease:
@@ -34,13 +34,13 @@ class RunLease:
         self._thread: threading.Thread | None = None
 
     def begin(self) -> None:
-        """Start to renew it, once."""
+        """Start renewing the Lease in a background thread. Later calls have no effect."""
         if self._thread is None:
             self._thread = threading.Thread(target=self._renew, daemon=True, name="Lease of the run")
             self._thread.start()
 
     def end(self) -> None:
-        """Remove it, if it was begun. Raises CannotObserve."""
+        """Stop renewing the Lease and delete it, if it was started. Raises CannotObserve."""
         if self._thread is not None:
             self._ended.set()
             self._thread.join()
@@ -49,24 +49,25 @@ class RunLease:
     def is_renewed(self, nonce: str) -> bool:
         """Tell whether a process of another run renews its Lease. Raises CannotObserve."""
         return any(
-            part(one, "metadata", "labels")[objects.RUN].endswith(f"-{nonce}") and _age(one) < LASTS
-            for one in self._listed()
+            part(lease, "metadata", "labels")[objects.RUN].endswith(f"-{nonce}")
+            and _get_age_seconds(lease) < LASTS
+            for lease in self._list_leases()
         )
 
     def sweep(self) -> None:
         """Remove the Leases of killed runs. Raises CannotObserve."""
-        for one in self._listed():
-            if _age(one) > OLD:
+        for lease in self._list_leases():
+            if _get_age_seconds(lease) > OLD:
                 objects.delete(
-                    self._api(), f"{_PATH}/{one['metadata']['name']}", "the removal of an old Lease"
+                    self._api(), f"{_PATH}/{lease['metadata']['name']}", "the removal of an old Lease"
                 )
 
-    def _listed(self) -> list[JsonObject]:
-        return self._api().list(_WHAT, _PATH, labelSelector=objects.SELECTOR)
+    def _list_leases(self) -> list[JsonObject]:
+        return self._api().list(_SUBJECT, _PATH, labelSelector=objects.SELECTOR)
 
     def _renew(self) -> None:
         while not self._ended.is_set():
-            # A scenario may have made the API unavailable, or removed the target: the next renewal is in time.
+            # A scenario may have taken down the API or removed the target. The Lease outlasts a missed renewal.
             with contextlib.suppress(Exception):
                 self._write()
             self._ended.wait(EVERY)
@@ -82,7 +83,7 @@ class RunLease:
         objects.apply(self._api(), self._path, "the run's Lease", lease)
 
 
-def _age(lease: JsonObject) -> float:
-    """Return the seconds since its last renewal."""
+def _get_age_seconds(lease: JsonObject) -> float:
+    """Return the number of seconds since the Lease was last renewed."""
     renewed = datetime.fromisoformat(part(lease, "spec")["renewTime"])
     return (datetime.now(UTC) - renewed) / timedelta(seconds=1)

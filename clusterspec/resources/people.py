@@ -1,4 +1,4 @@
-"""Users that a scenario creates at the identity provider, and the accounts that they get by signing in."""
+"""Creates test users at the identity provider, and removes them along with their application accounts."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from clusterspec.resources.run import PREFIX, Run
 T = TypeVar("T")
 CREDENTIAL = "identity-admin"
 _TRIES = 3
-"""Attempts at a change whose connection is closed. It prepares a scenario; an observation is never repeated so."""
+"""Maximum attempts after a connection reset. Only setup requests are retried this way, never observations."""
 
 
 class People(Named[Person]):
@@ -38,11 +38,11 @@ class People(Named[Person]):
         run: Run,
         say: Callable[[str], None],
     ) -> None:
-        """allowed: the group that may sign in, if any. say: receives each repeated request and remaining account."""
+        """`allowed` is the group that may sign in, if any. `say` logs retries and accounts that were not removed."""
         super().__init__(run)
         self._provider, self._vantage, self._allowed = provider, vantage, allowed
         self._accounts, self._say = accounts, say
-        self._answers = True
+        self._is_responding = True
 
     def make(
         self,
@@ -52,83 +52,89 @@ class People(Named[Person]):
         username: str = "",
         password_of: Callable[[str], str] = lambda _name: secrets.token_urlsafe(18),
     ) -> Person:
-        """Create a user in these groups and, unless outside, in the group that may sign in.
+        """Create a user in these groups and, unless `outside` is set, in the group that may sign in.
 
-        username: one that this run has had at an earlier provider; by default a new one.
+        username: a name that this run used at an earlier identity provider; by default a new name is generated.
         password_of: returns the password for the user's name.
         """
-        into = groups if outside or self._allowed is None else (self._allowed, *groups)
+        all_groups = groups if outside or self._allowed is None else (self._allowed, *groups)
 
         def create() -> Person:
             # A new name each time, since an interrupted attempt may have created its user.
             name = username or self.run.new_name()
             person = self.adopt(name, password_of(name))
-            self._provider.create_person(person, into, enabled=enabled)
+            self._provider.create_person(person, all_groups, enabled=enabled)
             return person
 
-        return self._do("a new user", create)
+        return self._call_provider("a new user", create)
 
     def adopt(self, username: str, password: str) -> Person:
-        """Return a user of this run that a restore brings back; it is removed with the others."""
+        """Track a test user for cleanup without creating it, such as a user that a restore brings back."""
         secret = Secret(f"the password of {username}", password)
         return Person(self._note(username), f"{username}@{MAIL}", "Ada", "Example", secret)
 
     def subject(self, person: Person) -> str:
-        """Return the claim `sub` of a user. Only Keycloak's API tells it."""
-        return self._subject(person.username)
+        """Return a user's OIDC `sub` claim. This is supported only for Keycloak."""
+        return self._read_subject(person.username)
 
     def subject_of(self, username: str) -> str | None:
-        """Likewise by the name; None if there is no such user."""
-        known = self._do(f"the user {username}", lambda: self._provider.people(username))
-        return self._subject(username) if username in known else None
+        """Return the OIDC `sub` claim for a username, or None if the user does not exist."""
+        usernames = self._call_provider(f"the user {username}", lambda: self._provider.people(username))
+        return self._read_subject(username) if username in usernames else None
 
-    def _subject(self, username: str) -> str:
-        provider, what = self._provider, f"the subject of {username}"
+    def _read_subject(self, username: str) -> str:
+        provider, description = self._provider, f"the subject of {username}"
         if not isinstance(provider, Keycloak):
-            raise CannotObserve(what, self._vantage.name, "the identity provider is not Keycloak")
-        return self._do(what, lambda: provider.subject(username))
+            raise CannotObserve(description, self._vantage.name, "the identity provider is not Keycloak")
+        return self._call_provider(description, lambda: provider.subject(username))
 
     def join(self, person: Person, group: str) -> None:
         """Add a user to a group."""
-        self._do(f"{person.username} in {group}", lambda: self._provider.join(person.username, group))
+        self._call_provider(
+            f"{person.username} in {group}", lambda: self._provider.join(person.username, group)
+        )
 
     def leave(self, person: Person, group: str) -> None:
         """Remove a user from a group."""
-        self._do(f"{person.username} out of {group}", lambda: self._provider.leave(person.username, group))
+        self._call_provider(
+            f"{person.username} out of {group}", lambda: self._provider.leave(person.username, group)
+        )
 
     def disable(self, person: Person) -> None:
         """Disable a user's account."""
-        self._do(f"{person.username} disabled", lambda: self._provider.enable(person.username, enabled=False))
+        self._call_provider(
+            f"{person.username} disabled", lambda: self._provider.enable(person.username, enabled=False)
+        )
 
     def _begin(self, names: list[str]) -> None:
-        """Remove the users' accounts: one that an application keeps is no failure of the scenario."""
+        """Remove the users' application accounts. Failures are logged and do not fail the scenario."""
         for failure in self._accounts.remove(names):
             self._say(f"left for the next run: {failure}")
 
     def _timeouts(self) -> Timeouts:
-        """One attempt only if the identity provider failed the last request too."""
-        return REMOVED if self._answers else Timeouts(within=0.0)
+        """Return the cleanup timeouts. Cleanup is not retried if the identity provider failed the last request."""
+        return REMOVED if self._is_responding else Timeouts(within=0.0)
 
     def _found(self) -> tuple[str, ...]:
-        return self._ask("the users of this run", lambda: self._provider.people(PREFIX))
+        return self._call_with_retries("the users of this run", lambda: self._provider.people(PREFIX))
 
     def _take_away(self, name: str) -> None:
-        self._ask(f"{name} removed", lambda: self._provider.remove_person(name))
+        self._call_with_retries(f"{name} removed", lambda: self._provider.remove_person(name))
 
-    def _do(self, what: str, work: Callable[[], T]) -> T:
-        self._answers = False
-        done = self._ask(what, work)
-        self._answers = True
-        return done
+    def _call_provider(self, description: str, request: Callable[[], T]) -> T:
+        self._is_responding = False
+        response = self._call_with_retries(description, request)
+        self._is_responding = True
+        return response
 
-    def _ask(self, what: str, work: Callable[[], T], tries: int = _TRIES) -> T:
+    def _call_with_retries(self, description: str, request: Callable[[], T], tries: int = _TRIES) -> T:
         try:
-            return work()
+            return request()
         except OSError as error:
             if isinstance(error, ConnectionResetError) and tries > 1:
-                self._say(f"{what}: {error}; the request is repeated")
-                return self._ask(what, work, tries - 1)
-            raise CannotObserve(what, self._vantage.name, str(error)) from None
+                self._say(f"{description}: {error}; the request is repeated")
+                return self._call_with_retries(description, request, tries - 1)
+            raise CannotObserve(description, self._vantage.name, str(error)) from None
 
 
 def people(
@@ -138,7 +144,7 @@ def people(
     run: Run,
     say: Callable[[str], None],
 ) -> People:
-    """Return what creates users at the inventory's identity provider, by its public name.
+    """Return a user factory for the inventory's identity provider, reached at its public hostname.
 
     credential: returns the file of a credential by its name. say: see `People`.
     Raises ValueError: the inventory has no [identity].

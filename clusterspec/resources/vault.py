@@ -1,7 +1,7 @@
-"""Vault's servers: a client for each, as administrator or anonymous, and sealing for the time of a scenario.
+"""Provides administrator and anonymous clients for Vault's servers, and seals servers temporarily.
 
-Clients run on a node, reach each server by its own Service under a name of its certificate, and trust only the internal
-authority.
+Clients run on a node and trust only the internal CA. They reach each server through its own Service, using a hostname
+that its certificate covers.
 """
 
 from __future__ import annotations
@@ -28,10 +28,12 @@ _NO_ADDRESS = "None"
 
 @dataclass(frozen=True, slots=True)
 class VaultServers:
-    """The servers of one Vault. names: of their pods and of their Services.
+    """The servers of one Vault cluster.
 
-    workload: the name of the StatefulSet and of the common Service, and the prefix of each server's name. engine: the
-    mount of the key-value engine.
+    place: the vantage point from which clients connect.
+    workload: the name of the StatefulSet and of the shared Service, and the prefix of each server's name.
+    engine: the mount path of the KV secrets engine.
+    names: the server names, which are used for both pods and Services.
     """
 
     api: Api
@@ -51,41 +53,44 @@ class VaultServers:
 
         """
         name = name or self.workload
-        return self.client_at(self._address(name), name, anonymous=anonymous)
+        return self.client_at(self._resolve_address(name), name, anonymous=anonymous)
 
     def client_at(self, address: str, name: str | None = None, *, anonymous: bool = False) -> VaultClient:
         """Return the client of the server at an address, with this host name or the common one."""
         url = f"https://{name or self.workload}.{self.namespace}.svc:{vault.PORT}"
         return VaultClient(Pinned(self.place, address), url, self.roots, None if anonymous else self.token)
 
-    def _address(self, name: str) -> str:
+    def _resolve_address(self, name: str) -> str:
         service = kubernetes.service(self.api, self.namespace, name)
         if service and service.cluster_ip not in {"", _NO_ADDRESS}:
             return service.cluster_ip
         pods = kubernetes.pods(self.api, self.namespace)
-        found = next((pod.ip for pod in pods if pod.name == name and pod.ip), "")
-        if not found:
-            why = f"there is neither a Service with an address nor a pod {self.namespace}/{name}"
-            raise CannotObserve(f"Vault's server {name}", self.api.vantage.name, why)
-        return found
+        pod_ip = next((pod.ip for pod in pods if pod.name == name and pod.ip), "")
+        if not pod_ip:
+            reason = f"there is neither a Service with an address nor a pod {self.namespace}/{name}"
+            raise CannotObserve(f"Vault's server {name}", self.api.vantage.name, reason)
+        return pod_ip
 
 
 def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, folder: Path) -> VaultServers:
-    """Return Vault's servers as seen from a vantage point. Raises CannotObserve: there is no Vault.
+    """Return Vault's servers as seen from a vantage point. Raises CannotObserve if Vault is not installed.
 
-    token: the file of the administrator's token, or None. folder: for the root certificates.
+    token: the file with the administrator's token, or None.
+    folder: the directory to which the internal CA certificates are written.
     """
-    namespace, planned = inventory.services["vault"].namespace, inventory.vault
-    authority = inventory.services["cert-manager"].namespace
-    workload = kubernetes.statefulset(api, namespace, planned.workload)
+    namespace, vault_config = inventory.services["vault"].namespace, inventory.vault
+    ca_namespace = inventory.services["cert-manager"].namespace
+    workload = kubernetes.statefulset(api, namespace, vault_config.workload)
     if workload is None:
         raise CannotObserve(
-            "Vault", api.vantage.name, f"there is no StatefulSet {namespace}/{planned.workload}"
+            "Vault", api.vantage.name, f"there is no StatefulSet {namespace}/{vault_config.workload}"
         )
     roots = folder / "internal-ca.pem"
-    roots.write_bytes(internal_ca.roots(api, authority, inventory.internal_ca.issuer))
-    names = tuple(f"{planned.workload}-{number}" for number in range(workload.desired))
-    return VaultServers(api, place, namespace, planned.workload, planned.engine, names, roots, token)
+    roots.write_bytes(internal_ca.roots(api, ca_namespace, inventory.internal_ca.issuer))
+    names = tuple(f"{vault_config.workload}-{number}" for number in range(workload.desired))
+    return VaultServers(
+        api, place, namespace, vault_config.workload, vault_config.engine, names, roots, token
+    )
 
 
 class Seals(Named[None]):
@@ -101,11 +106,11 @@ class Seals(Named[None]):
     def make(self, name: str) -> None:
         """Seal a server. Raises CannotObserve."""
         self._note(name)
-        done = vault.ask(self._servers.client(name), lambda client: client.sys.seal())
-        if isinstance(done, NetworkFailure):
-            raise CannotObserve(f"the sealing of {name}", self._servers.place.name, str(done))
+        response = vault.ask(self._servers.client(name), lambda client: client.sys.seal())
+        if isinstance(response, NetworkFailure):
+            raise CannotObserve(f"the sealing of {name}", self._servers.place.name, str(response))
 
     def _take_away(self, name: str) -> None:
-        now = vault.member(self._servers.client(name), name)
-        if not isinstance(now, vault.Member) or not now.unsealed:
+        member = vault.member(self._servers.client(name), name)
+        if not isinstance(member, vault.Member) or not member.unsealed:
             self._kill(self._servers.namespace, name)

@@ -1,4 +1,4 @@
-"""The PersistentVolumes of scenarios: those of a class with the reclaim policy Retain outlive their namespace."""
+"""Cleans up the PersistentVolumes of scenarios. With the Retain reclaim policy, they outlive their namespace."""
 
 from __future__ import annotations
 
@@ -14,43 +14,43 @@ _MANAGED_BY = "app.kubernetes.io/managed-by"
 
 
 def sweep(api: Api, run: Run) -> Iterator[str]:
-    """Let the provisioner delete the volumes of ended runs, with their disks; yield their names."""
+    """Have the provisioner delete the volumes and disks that finished runs left behind; yield their names."""
     yield from discard(api, run.is_left)
 
 
 def being_deleted(api: Api, run: Run) -> Iterator[str]:
-    """Yield the volumes of this run whose claims are gone, and that their provisioner has yet to delete."""
-    for each in api.list("the volumes of scenarios", _VOLUMES):
-        is_ours = run.has_named(part(each, "spec", "claimRef").get("namespace", ""))
-        is_released = part(each, "status").get("phase") == "Released"
-        if is_ours and is_released and each["spec"].get("persistentVolumeReclaimPolicy") == "Delete":
-            yield each["metadata"]["name"]
+    """Yield this run's volumes whose PVCs are gone, but that the provisioner has not deleted yet."""
+    for volume in api.list("the volumes of scenarios", _VOLUMES):
+        is_ours = run.has_named(part(volume, "spec", "claimRef").get("namespace", ""))
+        is_released = part(volume, "status").get("phase") == "Released"
+        if is_ours and is_released and volume["spec"].get("persistentVolumeReclaimPolicy") == "Delete":
+            yield volume["metadata"]["name"]
 
 
 def discard(api: Api, is_chosen: Callable[[str], bool], labels: Mapping[str, str] | None = None) -> list[str]:
-    """Give the policy Delete, and these labels, to the volumes of the chosen namespaces; return their names.
+    """Set the Delete reclaim policy and these labels on the volumes of the chosen namespaces; return their names.
 
-    Only a volume that was provisioned for a scenario's claim has that claim's UID in its name. Any other may have
-    had data before. Raises CannotObserve.
+    Only volumes named after their PVC's UID are changed, because those were provisioned for the scenario. Any other
+    volume may contain existing data. Raises CannotObserve.
     """
     changed: list[str] = []
-    marks = dict(labels or {})
+    extra_labels = dict(labels or {})
     patch = {
-        # Without that label, a scenario that runs meanwhile takes it for a volume of the platform that is not retained.
-        "metadata": {"labels": {**marks, _MANAGED_BY: objects.MANAGER}},
+        # Without this label, a concurrent scenario would report it as a platform volume that is not retained.
+        "metadata": {"labels": {**extra_labels, _MANAGED_BY: objects.MANAGER}},
         "spec": {"persistentVolumeReclaimPolicy": "Delete"},
     }
-    for each in api.list("the volumes of scenarios", _VOLUMES):
-        name, claim = each["metadata"]["name"], part(each, "spec", "claimRef")
-        retained = each["spec"].get("persistentVolumeReclaimPolicy") == "Retain"
-        unmarked = not marks.items() <= part(each, "metadata", "labels").items()
+    for volume in api.list("the volumes of scenarios", _VOLUMES):
+        name, claim_ref = volume["metadata"]["name"], part(volume, "spec", "claimRef")
+        retained = volume["spec"].get("persistentVolumeReclaimPolicy") == "Retain"
+        lacks_labels = not extra_labels.items() <= part(volume, "metadata", "labels").items()
         if (
-            (retained or unmarked)
-            and name == f"pvc-{claim.get('uid')}"
-            and is_chosen(claim.get("namespace", ""))
+            (retained or lacks_labels)
+            and name == f"pvc-{claim_ref.get('uid')}"
+            and is_chosen(claim_ref.get("namespace", ""))
         ):
-            what, kind = f"the removal of the volume {name}", "application/merge-patch+json"
-            reply = objects.answer(api, "PATCH", f"{_VOLUMES}/{name}", what, patch, kind)
-            objects.must_be_taken(api, reply, what)
+            subject, content_type = f"the removal of the volume {name}", "application/merge-patch+json"
+            reply = objects.answer(api, "PATCH", f"{_VOLUMES}/{name}", subject, patch, content_type)
+            objects.must_be_taken(api, reply, subject)
             changed.append(name)
     return changed

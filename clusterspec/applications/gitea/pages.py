@@ -1,4 +1,4 @@
-"""Gitea's pages, as the server renders them: nothing here needs scripts or styles.
+"""Browser automation for Gitea (implements `Pages`). The pages are server-rendered and need no scripts or styles.
 
 Source: templates/user/auth/external_auth_methods.tmpl, user/settings/profile.tmpl, base/alert.tmpl.
 """
@@ -26,18 +26,18 @@ from clusterspec.probes.browser.site import (
 if TYPE_CHECKING:
     from playwright.sync_api import Page, Response
 
-_COMPLAINTS = ".flash-error, .flash-message.flash-error, .ui.negative.message"
-_NAME = "input#username"
+_ERROR_SELECTOR = ".flash-error, .flash-message.flash-error, .ui.negative.message"
+_USERNAME_INPUT = "input#username"
 _ADMINISTRATION = "/-/admin"
 _LOGIN = "/user/login"
 _SETTINGS = "/user/settings"
 _LOGOUT = "/user/logout"
-_SENT_ON = frozenset({302, 303, 307})
+_REDIRECT_STATUSES = frozenset({302, 303, 307})
 _CSRF = "() => window.config?.csrfToken ?? ''"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
-    """See `Pages.begin`: "Sign In" on the front page, which may be the login page itself.
+    """Start a login by clicking "Sign In" on the front page, which may be the login page itself.
 
     With a single login source Gitea redirects to the identity provider by itself.
     """
@@ -50,30 +50,31 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
-    """See `Pages.landed`."""
-    said = [text.strip() for text in page.locator(_COMPLAINTS).all_inner_texts() if text.strip()]
-    came = Stuck(place(page.url), page.title(), "Gitea has no session for the user")
+    """Return the outcome of a login after the identity provider has redirected back to Gitea."""
+    messages = [text.strip() for text in page.locator(_ERROR_SELECTOR).all_inner_texts() if text.strip()]
+    no_session = Stuck(place(page.url), page.title(), "Gitea has no session for the user")
     if not site.shows(page):
-        return came
+        return no_session
     page.goto(f"{site.url}/user/settings", wait_until="domcontentloaded")
-    if page.locator(_NAME).count():
-        return Greeted(page.locator(_NAME).first.input_value())
-    return Refused("Gitea", " ".join(said)) if said else came
+    if page.locator(_USERNAME_INPUT).count():
+        return Greeted(page.locator(_USERNAME_INPUT).first.input_value())
+    return Refused("Gitea", " ".join(messages)) if messages else no_session
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.is_administrator`: the first page of the site administration (services/context: AdminRequired)."""
-    answer = page.goto(f"{site.url}{_ADMINISTRATION}", wait_until="domcontentloaded")
-    status, location = _first(answer)
+    """Return whether the user can open the site administration (AdminRequired in Gitea's services/context)."""
+    response = page.goto(f"{site.url}{_ADMINISTRATION}", wait_until="domcontentloaded")
+    status, location = _read_first_response(response)
     if location:
         return halted(page, f"the site administration redirects to {place(location)}")
     return allowed(page, "the site administration", status, FORBIDDEN)
 
 
 def sign_out(page: Page, site: Site) -> None:
-    """See `Pages.sign_out`. Before 1.26 a POST with the CSRF token ends the session.
+    """End the session.
 
-    Since then it is a page, which may redirect to the identity provider.
+    Before Gitea 1.26 this takes a POST with the CSRF token. Later versions use a GET, which may redirect to the
+    identity provider.
     """
     page.goto(site.url + _SETTINGS, wait_until="domcontentloaded")
     status, _ = ask(page, _LOGOUT, method="POST", headers={"X-Csrf-Token": str(page.evaluate(_CSRF))})
@@ -82,16 +83,18 @@ def sign_out(page: Page, site: Site) -> None:
 
 
 def held(page: Page, site: Site) -> Held:
-    """See `Pages.held`."""
+    """Return the browser's session cookies for Gitea."""
     return cookies_for(page, site)
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.signed_in`. Without a session the user's settings redirect to the login page."""
-    status, location = _first(page.goto(f"{site.url}{_SETTINGS}", wait_until="domcontentloaded"))
-    if status in _SENT_ON and urlsplit(location).path == _LOGIN:
+    """Return whether the browser has a session. Without one, the settings page redirects to the login page."""
+    status, location = _read_first_response(
+        page.goto(f"{site.url}{_SETTINGS}", wait_until="domcontentloaded")
+    )
+    if status in _REDIRECT_STATUSES and urlsplit(location).path == _LOGIN:
         return False
-    if status == OK and page.locator(_NAME).count():
+    if status == OK and page.locator(_USERNAME_INPUT).count():
         return True
     return halted(
         page, f"the user's settings: HTTP {status}, neither the settings nor a redirect to the login page"
@@ -99,14 +102,14 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
-    """See `Pages.accepts`."""
+    """Return whether Gitea accepts these saved session cookies."""
     with holding(page, held):
         return signed_in(page, site)
 
 
-def _first(answer: Response | None) -> tuple[int, str]:
-    """Return status and location of the first answer, before any redirect."""
-    request = answer.request if answer else None
+def _read_first_response(response: Response | None) -> tuple[int, str]:
+    """Return the status and Location header of the first response in a redirect chain."""
+    request = response.request if response else None
     while request and request.redirected_from:
         request = request.redirected_from
     first = request.response() if request else None

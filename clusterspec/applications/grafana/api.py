@@ -1,6 +1,6 @@
-"""Grafana's generic OAuth login and its HTTP API. Written from its source: the lab has no Grafana.
+"""Grafana's generic OAuth login and HTTP API. Based on Grafana's source code; the lab does not run Grafana.
 
-It refuses a callback with a redirect to its login page, whose script settings have the error.
+Grafana rejects a callback by redirecting to its login page, which embeds the error in its frontend settings.
 """
 
 from __future__ import annotations
@@ -46,63 +46,67 @@ ERRORS: Mapping[str, str] = {
     "provided state does not match stored state": STATE,
     "failed to get token from provider": CODE,
 }
-"""Every failed exchange of a code has this error, whatever the reason."""
-_WHY = re.compile(r'"loginError":\s*"([^"]+)"')
+"""Grafana reports every failed code exchange with the same error, regardless of the reason."""
+_LOGIN_ERROR = re.compile(r'"loginError":\s*"([^"]+)"')
 
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
-    """See `Api.begin`."""
+    """Start an OIDC login, and return the authorization request."""
     return started(walker.get(party.login_start))
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """See `Api.finish`."""
+    """Complete the login at the callback URL."""
     page = walker.follow(walker.get(url), lambda location: host_of(location) != host_of(url))
     user = session(walker, host_of(url))
     if isinstance(page, NetworkFailure) or isinstance(user, NetworkFailure):
         return page if isinstance(page, NetworkFailure) else cast("NetworkFailure", user)
-    why = _WHY.search(page.text)
-    said = why.group(1) if why else errors(page.json) or written(page.text, "title")
-    return Refusal(page.status, said, user, reason(said, ERRORS)) if why or not user else SignedIn(user)
+    error_match = _LOGIN_ERROR.search(page.text)
+    message = error_match.group(1) if error_match else errors(page.json) or written(page.text, "title")
+    return (
+        Refusal(page.status, message, user, reason(message, ERRORS))
+        if error_match or not user
+        else SignedIn(user)
+    )
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
-    """See `Api.session`."""
+    """Return the signed-in user, or "" if there is no session."""
     return known(walker.get(f"https://{host}/api/user"), "login", walker.vantage)
 
 
 def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
-    """See `Api.account`. Administrators are those of the server and of an organisation."""
-    what = f"the account {username} of Grafana"
+    """Return an account, or None. Both server and organization administrators count as administrators."""
+    subject = f"the account {username} of Grafana"
     if access is None:
-        raise unseen(what, vantage, "only an administrator may read it")
+        raise unseen(subject, vantage, "only an administrator may read it")
     walker, headers = Walker(vantage, roots), basic(access)
     query = urlencode({"loginOrEmail": username})
     page = walker.get(f"https://{host}/api/users/lookup?{query}", headers)
     if isinstance(page, Page) and page.status == NOT_FOUND and page.json is not None:
         return None
-    number = page.json.get("id") if isinstance(page, Page) and page.status == OK and page.json else None
+    user_id = page.json.get("id") if isinstance(page, Page) and page.status == OK and page.json else None
     # The lookup leaves out `authLabels`.
-    whole = page if number is None else walker.get(f"https://{host}/api/users/{number}", headers)
-    found = whole.json if isinstance(whole, Page) and whole.status == OK else None
-    if found is None or "login" not in found:
-        raise unread(what, vantage, whole)
-    orgs = walker.get(f"https://{host}/api/users/{found['id']}/orgs", headers)
-    roles = {str(each.get("role")) for each in objects_of(orgs, what, vantage)}
+    details = page if user_id is None else walker.get(f"https://{host}/api/users/{user_id}", headers)
+    user = details.json if isinstance(details, Page) and details.status == OK else None
+    if user is None or "login" not in user:
+        raise unread(subject, vantage, details)
+    orgs = walker.get(f"https://{host}/api/users/{user['id']}/orgs", headers)
+    roles = {str(organization.get("role")) for organization in objects_of(orgs, subject, vantage)}
     return Account(
-        str(found["login"]),
-        str(found.get("email", "")),
-        bool(found.get("isGrafanaAdmin")) or ADMINISTRATOR in roles,
-        ", ".join(texts(found, "authLabels")),
+        str(user["login"]),
+        str(user.get("email", "")),
+        bool(user.get("isGrafanaAdmin")) or ADMINISTRATOR in roles,
+        ", ".join(texts(user, "authLabels")),
     )
 
 
 def remove(administration: Administration, username: str) -> None:
-    """See `Api.remove`. The credential is that of a server administrator."""
+    """Remove an account. This requires a server administrator's credential."""
     headers = basic(administration.access)
     lookup = f"/api/users/lookup?loginOrEmail={quote(username)}"
-    status, found = administration.call("GET", lookup, headers=headers, expected=(OK, NOT_FOUND))
+    status, user = administration.call("GET", lookup, headers=headers, expected=(OK, NOT_FOUND))
     if status == OK:
-        administration.call("DELETE", f"/api/admin/users/{found['id']}", headers=headers)
+        administration.call("DELETE", f"/api/admin/users/{user['id']}", headers=headers)

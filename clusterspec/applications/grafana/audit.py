@@ -1,4 +1,4 @@
-"""What a visitor may do at Grafana, its settings, and the ends of its tokens. Source: its HTTP API."""
+"""Audits anonymous access to Grafana, and reads its settings and token expiry dates through the HTTP API."""
 
 from __future__ import annotations
 
@@ -16,57 +16,59 @@ from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
-_LOGINS = (("admin", "admin"), ("admin", "prom-operator"))
-"""Its own default, and that of kube-prometheus-stack."""
+_DEFAULT_LOGINS = (("admin", "admin"), ("admin", "prom-operator"))
+"""The default credentials of Grafana and of kube-prometheus-stack."""
 _SECTIONS = ("auth", "security", "users")
 _TOKEN = {"name": str, "expiration": str | None}
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
-    """See `Application.open_to`. Its login page has the settings of the front end."""
+    """Yield a finding for each action that an anonymous user can perform. The login page embeds the sign-up setting."""
     if re.search(r'"disableUserSignUp":\s*false', visitor.ask("/login").text):
         yield visitor.may(SIGN_UP_OPEN, "sign up", "/signup", "Set allow_sign_up to false in [users].")
     if visitor.data("/api/search?limit=1", shape=list) is not None:
         yield visitor.may(ANONYMOUS_READ, "read the dashboards", "/api/search", "Disable [auth.anonymous].")
-    yield from visitor.defaults("/api/admin/stats", *_LOGINS)
+    yield from visitor.defaults("/api/admin/stats", *_DEFAULT_LOGINS)
 
 
 def _get(administration: Administration, path: str, shape: Shape) -> Any:
     return administration.call("GET", f"/api{path}", headers=basic(administration.access), shape=shape)[1]
 
 
-def _accounts(administration: Administration) -> list[JsonObject]:
+def _list_service_accounts(administration: Administration) -> list[JsonObject]:
     shape = {"serviceAccounts": [{"id": int, "name": str}]}
     return _get(administration, "/serviceaccounts/search?perpage=1000", shape)["serviceAccounts"]
 
 
 def settings(administration: Administration) -> Settings:
-    """See `Application.settings`. Users come by logins, so only administrators of the server are kept."""
+    """Return Grafana's settings. SSO logins create users, so only server administrators are included."""
     sections: JsonObject = _get(administration, "/admin/settings", {"security": dict})
-    found: dict[str, object] = {
-        f"Grafana setting {name}": each
-        for name, each in sections.items()
+    settings_by_object: dict[str, object] = {
+        f"Grafana setting {name}": section
+        for name, section in sections.items()
         if name.partition(".")[0] in _SECTIONS
     }
-    for each in _get(administration, "/datasources", [{"name": str}]):
-        found[f"Grafana source {each['name']}"] = {
-            key: each.get(key) for key in ("type", "url", "access", "isDefault")
+    for datasource in _get(administration, "/datasources", [{"name": str}]):
+        settings_by_object[f"Grafana source {datasource['name']}"] = {
+            key: datasource.get(key) for key in ("type", "url", "access", "isDefault")
         }
     users = _get(administration, "/users?perpage=1000", [{"login": str}])
-    found |= {f"Grafana user {each['login']}": {"isAdmin": True} for each in users if each.get("isAdmin")}
-    for each in _accounts(administration):
-        found[f"Grafana account {each['name']}"] = {
-            key: each.get(key) for key in ("role", "isDisabled", "tokens")
+    settings_by_object |= {
+        f"Grafana user {user['login']}": {"isAdmin": True} for user in users if user.get("isAdmin")
+    }
+    for account in _list_service_accounts(administration):
+        settings_by_object[f"Grafana account {account['name']}"] = {
+            key: account.get(key) for key in ("role", "isDisabled", "tokens")
         }
-    return {name: flat(each) for name, each in found.items()}
+    return {name: flat(values) for name, values in settings_by_object.items()}
 
 
 def ends(administration: Administration) -> Iterator[Expiry]:
-    """See `Application.ends`."""
-    for account in _accounts(administration):
-        for each in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN]):
-            if each.get("expiration") and not account.get("isDisabled"):
-                when = datetime.fromisoformat(each["expiration"])
+    """Yield the expiry dates of the tokens of enabled service accounts."""
+    for account in _list_service_accounts(administration):
+        for token in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN]):
+            if token.get("expiration") and not account.get("isDisabled"):
+                expires_at = datetime.fromisoformat(token["expiration"])
                 yield Expiry(
-                    Ref("Grafana", "", f"account {account['name']}"), f"its token {each['name']}", when
+                    Ref("Grafana", "", f"account {account['name']}"), f"its token {token['name']}", expires_at
                 )

@@ -1,6 +1,6 @@
-"""Harbor's OIDC endpoints (`/c/oidc/`) and its API v2.0. Written from its source: the lab has no Harbor.
+"""Harbor's OIDC endpoints (`/c/oidc/`) and its API v2.0. Based on its source code; the lab does not run Harbor.
 
-A refused callback is answered with JSON: {"errors": [{"code": ..., "message": ...}]}.
+A rejected callback returns JSON: {"errors": [{"code": ..., "message": ...}]}.
 """
 
 from __future__ import annotations
@@ -40,58 +40,58 @@ ERRORS: Mapping[str, str] = {"state mismatch": STATE, "invalid_grant": CODE}
 
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
-    """See `Api.begin`."""
+    """Start an OIDC login, and return the authorization request."""
     return started(walker.get(party.login_start))
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """See `Api.finish`."""
-    answer = walker.get(url)
-    if isinstance(answer, NetworkFailure):
-        return answer
+    """Complete the login at the callback URL."""
+    response = walker.get(url)
+    if isinstance(response, NetworkFailure):
+        return response
     user = session(walker, host_of(url))
     if isinstance(user, NetworkFailure):
         return user
-    if answer.location and user:
+    if response.location and user:
         return SignedIn(user)
-    said = errors(answer.json)
-    return Refusal(answer.status, said, user, reason(said, ERRORS))
+    message = errors(response.json)
+    return Refusal(response.status, message, user, reason(message, ERRORS))
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
-    """See `Api.session`."""
+    """Return the signed-in user, or "" if there is no session."""
     return known(walker.get(f"https://{host}{_API}/users/current"), "username", walker.vantage)
 
 
-def _named(username: str) -> str:
-    """The list of users with exactly this name. A search would return the first ten whose names contain it."""
+def _build_user_query(username: str) -> str:
+    """Return the path for an exact username query. The search endpoint would return ten substring matches."""
     return f"{_API}/users?{urlencode({'q': f'username={username}'})}"
 
 
 def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
-    """See `Api.account`. Rights by a group of the identity provider are not in the record, only in the session."""
-    what = f"the account {username} of Harbor"
+    """Return an account, or None. The record omits permissions granted through an identity provider group."""
+    subject = f"the account {username} of Harbor"
     if access is None:
-        raise unseen(what, vantage, "only an administrator may read it")
-    page = Walker(vantage, roots).get(f"https://{host}{_named(username)}", basic(access))
-    for each in objects_of(page, what, vantage):
-        if each.get("username") == username:
+        raise unseen(subject, vantage, "only an administrator may read it")
+    page = Walker(vantage, roots).get(f"https://{host}{_build_user_query(username)}", basic(access))
+    for user in objects_of(page, subject, vantage):
+        if user.get("username") == username:
             return Account(
-                str(each["username"]),
-                str(each.get("email", "")),
-                bool(each.get("sysadmin_flag")),
-                str(each.get("comment") or ""),
+                str(user["username"]),
+                str(user.get("email", "")),
+                bool(user.get("sysadmin_flag")),
+                str(user.get("comment") or ""),
             )
     return None
 
 
 def remove(administration: Administration, username: str) -> None:
-    """See `Api.remove`."""
+    """Remove an account if it exists."""
     headers = basic(administration.access)
     shape = [{"username": str, "user_id": int}]
-    _, found = administration.call("GET", _named(username), headers=headers, shape=shape)
-    for each in found:
-        if each["username"] == username:
-            administration.call("DELETE", f"{_API}/users/{each['user_id']}", headers=headers)
+    _, users = administration.call("GET", _build_user_query(username), headers=headers, shape=shape)
+    for user in users:
+        if user["username"] == username:
+            administration.call("DELETE", f"{_API}/users/{user['user_id']}", headers=headers)

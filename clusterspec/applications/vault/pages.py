@@ -1,4 +1,4 @@
-"""Vault's (and OpenBao's) user interface: the identity provider opens in a second window, which then closes.
+"""Browser automation for the Vault and OpenBao UI (implements `Pages`). The identity provider opens in a popup.
 
 The interface stores the token in the browser's local storage, as "vault-<method>☃<cluster>"; it is used from there
 and never leaves the browser.
@@ -21,35 +21,35 @@ if TYPE_CHECKING:
 
 _BUTTON = re.compile(r"sign in with", re.IGNORECASE)
 _METHODS = "select[name=auth-method], select[name=selectedAuthMethod]"
-"""The choice of a method until 1.19, and since."""
+"""Selectors for the auth method dropdown, up to Vault 1.19 and in later versions."""
 _METHOD = "oidc"
 _REVOKE = re.compile(r"^(revoke|confirm)$", re.IGNORECASE)
-_COMPLAINTS = ".message-inline.is-danger, .message.is-danger, .hds-alert--color-critical"
-_FINAL = "login failed"
-"""How the server's refusal of a code reads. Any other complaint may be about an earlier click."""
-_STORED = """() => Object.keys(localStorage).filter(key => key.startsWith("vault-")).map(key => {
+_ERROR_SELECTOR = ".message-inline.is-danger, .message.is-danger, .hds-alert--color-critical"
+_LOGIN_FAILED = "login failed"
+"""The error text for a rejected authorization code. Other errors may be left over from an earlier click."""
+_READ_STORAGE_SCRIPT = """() => Object.keys(localStorage).filter(key => key.startsWith("vault-")).map(key => {
     try { return JSON.parse(localStorage.getItem(key)).token; } catch { return null; }
 }).find(Boolean) ?? "" """
 _AGAIN = 10_000.0
 """Milliseconds until a click that opened no window is repeated once."""
-_INSIDE = re.compile(r"/ui/vault/(?!auth|logout)")
-_OUTSIDE = re.compile(r"/ui/vault/auth\b")
-_SELF = "/v1/auth/token/lookup-self"
+_SIGNED_IN_URL = re.compile(r"/ui/vault/(?!auth|logout)")
+_LOGIN_URL = re.compile(r"/ui/vault/auth\b")
+_LOOKUP_SELF = "/v1/auth/token/lookup-self"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
-    """See `Pages.begin`. Without a session the front page shows the choice of a method.
+    """Start a login from the auth method page, and return the popup window.
 
-    The interface requests the provider's address half a second after each change of the role; a click before the
-    answer has no effect.
+    The UI requests the provider's URL half a second after each change to the role. Clicks before the response arrives
+    are ignored.
     """
-    # A full page load: between its own pages the interface may only replace the content.
+    # Force a full page load, because navigation within the UI may only replace the content.
     page.goto("about:blank")
     stuck = site.front(page)
     if stuck:
         return stuck
-    page.wait_for_url(_OUTSIDE, wait_until="commit")
-    with page.expect_response(lambda reply: _is_start(reply, site)):
+    page.wait_for_url(_LOGIN_URL, wait_until="commit")
+    with page.expect_response(lambda reply: _is_auth_url_response(reply, site)):
         _choose(page, site)
         if site.role:
             page.locator("input[name=role]").fill(site.role)
@@ -59,22 +59,22 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 
 def _opened(page: Page) -> Page:
-    """Click the button and return the window that opens, by whichever click."""
+    """Click the sign-in button, retrying once, and return the popup window."""
     button = page.get_by_role("button", name=_BUTTON)
-    with page.expect_popup() as opened:
+    with page.expect_popup() as popup:
         button.click()
         with suppress(BrowserTimedOut):
-            if not opened.is_done():
+            if not popup.is_done():
                 page.wait_for_event("popup", timeout=_AGAIN)
-        # If the first click's window is only late, the button accepts no second one.
+        # If the popup is merely slow, the button is disabled and the second click times out.
         with suppress(BrowserTimedOut):
-            if not opened.is_done():
+            if not popup.is_done():
                 button.click(timeout=_AGAIN)
-    return opened.value
+    return popup.value
 
 
 def _choose(page: Page, site: Site) -> None:
-    """Choose the method; by its URL where methods have tabs, or where it is already selected."""
+    """Select the OIDC auth method. Navigate by URL if the UI uses tabs or OIDC is already selected."""
     methods = page.locator(_METHODS)
     methods.or_(page.get_by_role("button", name=_BUTTON)).first.wait_for()
     if methods.count() and methods.input_value() != _METHOD:
@@ -84,30 +84,30 @@ def _choose(page: Page, site: Site) -> None:
         page.goto(f"{site.url}/ui/vault/auth?with={_METHOD}", wait_until="domcontentloaded")
 
 
-def _is_start(reply: Response, site: Site) -> bool:
+def _is_auth_url_response(reply: Response, site: Site) -> bool:
     role = f'"{site.role}"' if site.role else ""
     return site.login_path in reply.url and role in (reply.request.post_data or "")
 
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
-    """See `Pages.landed`."""
-    refusals = page.locator(_COMPLAINTS).filter(has_text=_FINAL)
+    """Wait for the Vault UI to open or reject the login, and return the outcome."""
+    refusals = page.locator(_ERROR_SELECTOR).filter(has_text=_LOGIN_FAILED)
     with suppress(NeverHappened):
         eventually(
-            lambda: bool(refusals.count() or _INSIDE.search(page.url)),
+            lambda: bool(refusals.count() or _SIGNED_IN_URL.search(page.url)),
             bool,
             expected="Vault opens its pages or refuses the login",
             timeouts=Timeouts(SECONDS),
         )
-    if not _INSIDE.search(page.url):
-        said = " ".join(page.locator(_COMPLAINTS).all_inner_texts()).strip()
-        if said:
-            return Refused("Vault", said)
+    if not _SIGNED_IN_URL.search(page.url):
+        message = " ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).strip()
+        if message:
+            return Refused("Vault", message)
         return Stuck(place(page.url), page.title(), "Vault does not open its pages")
-    status, found = _present(page, held(page, site), _SELF)
+    status, token_info = _request_with_token(page, held(page, site), _LOOKUP_SELF)
     name = (
-        str(part(cast("JsonObject", found), "data").get("display_name", ""))
-        if isinstance(found, dict)
+        str(part(cast("JsonObject", token_info), "data").get("display_name", ""))
+        if isinstance(token_info, dict)
         else ""
     )
     if status != OK or not name:
@@ -116,45 +116,48 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.is_administrator`: the list of all policies. An invalid token is refused too."""
-    mine = held(page, site)
-    may = allowed(
-        page, "the list of policies", _present(page, mine, "/v1/sys/policies/acl?list=true")[0], FORBIDDEN
+    """Return whether the user can list all policies. An invalid token is also denied, so the token is checked too."""
+    credentials = held(page, site)
+    is_allowed = allowed(
+        page,
+        "the list of policies",
+        _request_with_token(page, credentials, "/v1/sys/policies/acl?list=true")[0],
+        FORBIDDEN,
     )
-    good = accepts(page, site, mine)
-    if may is False and good is not True:
-        return good or halted(page, "the token of the request for the list of policies is not valid")
-    return may
+    is_valid = accepts(page, site, credentials)
+    if is_allowed is False and is_valid is not True:
+        return is_valid or halted(page, "the token used to list the policies is not valid")
+    return is_allowed
 
 
 def sign_out(page: Page, site: Site) -> None:
-    """See `Pages.sign_out`: "Revoke token". After "Log out" the token would stay valid until its TTL ends."""
+    """End the session with "Revoke token". "Log out" would leave the token valid until its TTL expires."""
     del site
     page.get_by_role("button", name="User menu").first.click()
     page.get_by_role("button", name="Revoke token").click()
     page.get_by_role("button", name=_REVOKE).click()
-    page.wait_for_url(_OUTSIDE, wait_until="commit")
+    page.wait_for_url(_LOGIN_URL, wait_until="commit")
     page.locator(_METHODS).or_(page.get_by_role("button", name=_BUTTON)).first.wait_for()
 
 
 def held(page: Page, site: Site) -> Held:
-    """See `Pages.held`."""
+    """Return the token stored in the browser."""
     if not site.shows(page):
         page.goto(f"{site.url}/ui/", wait_until="domcontentloaded")
-    return Held(token=str(page.evaluate(_STORED)))
+    return Held(token=str(page.evaluate(_READ_STORAGE_SCRIPT)))
 
 
 def signed_in(page: Page, site: Site) -> bool | Stuck:
-    """See `Pages.signed_in`: whether the window has a valid token."""
-    mine = held(page, site)
-    return accepts(page, site, mine) if mine else False
+    """Return whether the browser has a valid token."""
+    credentials = held(page, site)
+    return accepts(page, site, credentials) if credentials else False
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
-    """See `Pages.accepts`."""
+    """Return whether Vault accepts this saved token."""
     del site
-    return allowed(page, "the token itself", _present(page, held, _SELF)[0], FORBIDDEN)
+    return allowed(page, "the token itself", _request_with_token(page, held, _LOOKUP_SELF)[0], FORBIDDEN)
 
 
-def _present(page: Page, held: Held, path: str) -> tuple[int, object]:
+def _request_with_token(page: Page, held: Held, path: str) -> tuple[int, object]:
     return ask(page, path, headers={"X-Vault-Token": held.token})

@@ -1,4 +1,4 @@
-"""Known causes that are visible in the owner's repository, some of them also in the cluster."""
+"""Known causes that repository checks detect. Some are also visible in the cluster."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ KNOWN_ISSUES = of(
             "again once that change is applied."
         ),
         matches=contradicted,
-        finds=lambda evidence: [each.key for each in evidence.facts(Shared)],
+        finds=lambda evidence: [shared_object.key for shared_object in evidence.facts(Shared)],
         about=("decision-one-owner", "upgrades-need-commits"),
         reproduce="clusterspec lab run --profile conformance --fault owners_fighting",
     ),

@@ -17,7 +17,7 @@ from clusterspec.probes.workloads.dependencies import Needs
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The state of Flux. planned: the inventory's table [gitops]. workloads: of the whole cluster."""
+    """A snapshot of Flux. `planned` is the inventory's [gitops] table; `workloads` covers all namespaces."""
 
     planned: Gitops | Unavailable
     sources: tuple[Source, ...] | Unavailable
@@ -27,51 +27,64 @@ class Observations:
     workloads: tuple[Workload, ...] | Unavailable
 
 
-def _planned(context: Context) -> Gitops:
+def _require_gitops(context: Context) -> Gitops:
     if context.inventory.gitops is None:
         raise LookupError("the inventory has no [gitops]")
     return context.inventory.gitops
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "planned": _planned,
-    "sources": lambda context: _planned(context) and context.ask(flux.sources),
-    "kustomizations": lambda context: _planned(context) and context.ask(flux.kustomizations),
-    "releases": lambda context: _planned(context) and context.ask(flux.helm_releases),
-    "alerts": lambda context: _planned(context) and context.ask(flux.alerts),
-    "workloads": lambda context: _planned(context) and context.ask(kubernetes.workloads),
+    "planned": _require_gitops,
+    "sources": lambda context: _require_gitops(context) and context.ask(flux.sources),
+    "kustomizations": lambda context: _require_gitops(context) and context.ask(flux.kustomizations),
+    "releases": lambda context: _require_gitops(context) and context.ask(flux.helm_releases),
+    "alerts": lambda context: _require_gitops(context) and context.ask(flux.alerts),
+    "workloads": lambda context: _require_gitops(context) and context.ask(kubernetes.workloads),
 }
 
 
 def troubled(*kinds: str) -> Callable[[Observations], bool]:
-    """Return a match: a source or Kustomization is not Ready for one of these reasons (`flux_troubles`)."""
+    """Return a predicate: a source or Kustomization is not Ready for one of these reasons (`flux_troubles`)."""
     return lambda snapshot: any(
-        each.trouble in kinds
-        for each in (*value_or(snapshot.sources, ()), *value_or(snapshot.kustomizations, ()))
+        resource.trouble in kinds
+        for resource in (*value_or(snapshot.sources, ()), *value_or(snapshot.kustomizations, ()))
     )
 
 
 def cycle(snapshot: Observations) -> tuple[str, ...]:
-    """Return the Kustomizations of a cycle of dependencies."""
-    return Needs({each.key: frozenset(each.needs) for each in value_or(snapshot.kustomizations, ())}).cycle
+    """Return the Kustomizations that form a dependency cycle."""
+    return Needs(
+        {
+            kustomization.key: frozenset(kustomization.needs)
+            for kustomization in value_or(snapshot.kustomizations, ())
+        }
+    ).cycle
 
 
 def hasty(snapshot: Observations) -> list[Kustomization]:
-    """Return the Kustomizations whose health check failed in time, although all their workloads are ready now."""
+    """Return the Kustomizations whose health check timed out, although all their workloads are ready now."""
     ready = {
-        flux.object_key(each.kind, "apps", each.namespace, each.name): each.complete
-        for each in value_or(snapshot.workloads, ())
+        flux.object_key(workload.kind, "apps", workload.namespace, workload.name): workload.complete
+        for workload in value_or(snapshot.workloads, ())
     }
-    late = (each for each in value_or(snapshot.kustomizations, ()) if each.trouble == troubles.UNHEALTHY)
-    return [each for each in late if {ready[key] for key in each.objects & ready.keys()} == {True}]
+    timed_out = (
+        kustomization
+        for kustomization in value_or(snapshot.kustomizations, ())
+        if kustomization.trouble == troubles.UNHEALTHY
+    )
+    return [
+        kustomization
+        for kustomization in timed_out
+        if {ready[key] for key in kustomization.objects & ready.keys()} == {True}
+    ]
 
 
 # Former names.
 def has_cycle(snapshot: Observations) -> bool:
-    """Tell whether there is a `cycle`."""
+    """Return whether the Kustomizations have a dependency cycle."""
     return bool(cycle(snapshot))
 
 
 def was_hasty(snapshot: Observations) -> bool:
-    """Tell whether a Kustomization is `hasty`."""
+    """Return whether a Kustomization timed out before its workloads became ready."""
     return bool(hasty(snapshot))

@@ -17,12 +17,12 @@ from clusterspec.probes.network.routes import Hop, NoRoute
 SPEAKERS = ("speaker", "metallb-speaker")
 DNS = frozenset({"coredns", "kube-dns"})
 CNI = frozenset({"calico", "calico-node", "cilium", "flannel", "kube-flannel", "kube-flannel-ds"})
-"""The names of the agents of CNIs, as workloads or as services of a node."""
+"""Names of CNI agents, which run as workloads or as node services."""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The planned networks. route: the one advertised on the tailnet; interface: of the nodes."""
+    """The networks in the inventory. `route` is advertised on the tailnet; `interface` is the nodes' interface."""
 
     pools: tuple[AddressPool, ...]
     route: IPv4Network
@@ -33,10 +33,11 @@ class Plan:
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The networks at one moment.
+    """A snapshot of the cluster networks.
 
-    hops: the first hop from each node to the pods of each other node, by both names, without the nodes that did not
-    answer. workloads: the CNI's agents, MetalLB's speakers and cluster DNS.
+    hops: the first hop from each node to the pods of every other node, keyed by source and then destination node.
+    Nodes that did not respond are omitted.
+    workloads: the CNI agents, the MetalLB speakers and the cluster DNS.
     """
 
     plan: Plan | Unavailable
@@ -46,34 +47,42 @@ class Observations:
     workloads: tuple[Workload, ...] | Unavailable
 
 
-def _plan(context: Context) -> Plan:
+def _read_plan(context: Context) -> Plan:
     inventory = context.inventory
     return Plan(
         pools=tuple(
-            AddressPool(each.name, tuple(map(str, each.addresses)), each.auto_assign)
-            for each in inventory.pools
+            AddressPool(pool.name, tuple(map(str, pool.addresses)), pool.auto_assign)
+            for pool in inventory.pools
         ),
         route=inventory.routes.advertised,
         interface=inventory.node.interface,
-        controlplanes=frozenset(each.name for each in inventory.controlplanes),
-        workers=frozenset(each.name for each in inventory.workers),
+        controlplanes=frozenset(node.name for node in inventory.controlplanes),
+        workers=frozenset(node.name for node in inventory.workers),
     )
 
 
-def _hops(context: Context) -> Mapping[str, Mapping[str, Hop | NoRoute]]:
+def _probe_pod_routes(context: Context) -> Mapping[str, Mapping[str, Hop | NoRoute]]:
     ranges = context.ask(pod_ranges)
-    names = {str(IPv4Network(own[0], strict=False)[1]): name for name, own in ranges.items() if own}
-    hops = on_each_node(context, lambda name: routes.hops(context.on_node(name), names, timeout=ON_NODE))
+    node_by_address = {
+        str(IPv4Network(cidrs[0], strict=False)[1]): name for name, cidrs in ranges.items() if cidrs
+    }
+    hops = on_each_node(
+        context, lambda name: routes.hops(context.on_node(name), node_by_address, timeout=ON_NODE)
+    )
     return {
-        name: {names[address]: hop for address, hop in each.items() if names[address] != name}
-        for name, each in hops.items()
+        name: {
+            node_by_address[address]: hop
+            for address, hop in node_hops.items()
+            if node_by_address[address] != name
+        }
+        for name, node_hops in hops.items()
     }
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _plan,
+    "plan": _read_plan,
     "pools": lambda context: context.ask(metallb.address_pools),
     "advertisements": lambda context: context.ask(metallb.advertisements),
-    "hops": _hops,
+    "hops": _probe_pod_routes,
     "workloads": lambda context: context.workloads_called(*SPEAKERS, *DNS, *CNI),
 }

@@ -27,11 +27,15 @@ EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS = "external-secrets", "reloader", sea
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The state of all secrets. at: UTC.
+    """A snapshot of secret management.
 
-    servers: of Vault, by pod. external_secrets, sealed: without those of scenarios. keys: of the sealed-secrets
-    controller. pair: of layer 00. operators: the Deployments of External Secrets, sealed-secrets and Reloader.
-    lacked: the Secrets and ConfigMaps that Vault's pods have lacked within the last hour.
+    servers: the seal status of each Vault pod.
+    external_secrets, sealed: the ExternalSecrets and SealedSecrets, excluding those that scenarios created.
+    keys: the keys of the sealed-secrets controller.
+    pair: the sealing key pair from Terraform layer 00, which persists across rebuilds.
+    operators: the Deployments of External Secrets, sealed-secrets and Reloader.
+    at: the time of the snapshot, in UTC.
+    lacked: the missing Secrets and ConfigMaps that Vault pods waited for in the last hour.
     """
 
     servers: Mapping[str, SealStatus | NetworkFailure] | Unavailable
@@ -45,17 +49,17 @@ class Observations:
     lacked: tuple[WaitedFor, ...] | Unavailable = UNRECORDED
 
 
-def _servers(context: Context) -> Mapping[str, SealStatus | NetworkFailure]:
+def _read_seal_statuses(context: Context) -> Mapping[str, SealStatus | NetworkFailure]:
     planned, namespace = context.inventory.vault, context.inventory.services["vault"].namespace
     names = (f"{planned.workload}-{number}" for number in range(planned.servers))
     return at_once(partial(seal.status, context.api(), namespace), names)
 
 
-def _keys(context: Context) -> tuple[Key, ...]:
+def _list_sealing_keys(context: Context) -> tuple[Key, ...]:
     return sealed_secrets.keys(context.api(), context.inventory.services["sealed-secrets"].namespace)
 
 
-def _pair(context: Context) -> Pair:
+def _read_sealing_pair(context: Context) -> Pair:
     return certificates.pair(_file(context, "sealing_certificate"), _file(context, "sealing_key"))
 
 
@@ -64,17 +68,17 @@ def _file(context: Context, credential: str) -> Path:
     if reference and reference.command:
         return printed.file(credential, reference.command)
     if reference is None or reference.file is None:
-        raise LookupError(f"the inventory has no file of the credential {credential}")
+        raise LookupError(f"the inventory has no file for the credential {credential}")
     return reference.file
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "servers": _servers,
+    "servers": _read_seal_statuses,
     "stores": lambda context: context.ask(external_secrets.stores),
     "external_secrets": lambda context: external_secrets.external_secrets(context.api(), selector=NOT_OURS),
     "sealed": lambda context: sealed_secrets.sealed_secrets(context.api(), selector=NOT_OURS),
-    "keys": _keys,
-    "pair": _pair,
+    "keys": _list_sealing_keys,
+    "pair": _read_sealing_pair,
     "operators": lambda context: context.workloads_called(EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS),
     "at": lambda _: datetime.now(tz=UTC),
     "lacked": lambda context: restarts.waited_for(

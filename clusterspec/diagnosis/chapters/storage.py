@@ -1,4 +1,4 @@
-"""StorageClasses, volumes, claims, and the workloads that provision and mount volumes."""
+"""Snapshot of StorageClasses, PersistentVolumes, PVCs, and the workloads that provision and mount volumes."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass, 
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """provisioners: the workloads of the inventory's service "storage"; pending: pods."""
+    """A snapshot of storage. `provisioners` are the workloads of the inventory's "storage" service."""
 
     classes: tuple[StorageClass, ...] | Unavailable
     volumes: tuple[Volume, ...] | Unavailable
@@ -24,7 +24,7 @@ class Observations:
     pending: tuple[Pod, ...] | Unavailable
 
 
-def _pending(context: Context) -> tuple[Pod, ...]:
+def _list_pending_pods(context: Context) -> tuple[Pod, ...]:
     return tuple(pod for pod in context.ask(kubernetes.pods) if pod.phase == "Pending")
 
 
@@ -34,5 +34,5 @@ COLLECTORS: Mapping[str, Collector] = {
     "claims": lambda context: context.ask(storage.claims),
     "deployments": lambda context: context.ask(storage.deployments),
     "provisioners": lambda context: context.workloads("storage"),
-    "pending": _pending,
+    "pending": _list_pending_pods,
 }
