@@ -1,1 +1,1 @@
-"""A real browser whose every connection starts at a vantage point, and what people see in it."""
+"""Probes that drive a real browser whose connections originate at a vantage point."""

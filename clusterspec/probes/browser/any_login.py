@@ -1,6 +1,7 @@
-"""A login in a browser, from any website through any provider's pages and back.
+"""Sign in to any website through any identity provider in a browser.
 
-The password is typed only into a page of the named provider that came by HTTPS, and again only after it was accepted.
+The password is only entered on HTTPS pages of the configured provider. It is entered a second time only if the first
+attempt succeeded.
 """
 
 from __future__ import annotations
@@ -29,9 +30,9 @@ if TYPE_CHECKING:
 Outcome = Arrived | NeedsPerson | Refused | Stuck | NetworkFailure
 THE_PROVIDER = "the identity provider"
 PATIENCE_SECONDS = 5.0
-"""How long a page with nothing to do and nothing on its way may still change by itself."""
+"""Seconds to wait for an idle page with no pending requests to change."""
 _ARRIVAL_SHARE = 0.2
-"""Of that time, how long the website's page must stay: its script may send a visitor back to the login."""
+"""Fraction of PATIENCE_SECONDS that the final page must stay open, since a script may redirect to the login."""
 _MOST_MOVES = 12
 _ACTION_MILLISECONDS = 15_000
 _LONGEST_WORDS = 300
@@ -39,10 +40,10 @@ _LONGEST_WORDS = 300
 
 @dataclass(slots=True)
 class Account:
-    """A user at a provider.
+    """A user account at an identity provider.
 
-    provider: the host of its login form. in_doubt: a login has sent the password without being let through, so that
-    another could count towards a lock.
+    provider: the host of the login form. in_doubt: the password was submitted but not accepted, so another attempt
+    could count towards a lockout.
     """
 
     provider: str
@@ -60,8 +61,8 @@ def sign_in(
 ) -> Outcome:
     """Sign in at a website; about `SECONDS` for each page at most.
 
-    is_public: whether a stranger gets a page too. One that only a session opens is the website, also if that has a
-    login of its own behind the proxy's.
+    is_public: whether anonymous users can open a URL. Reaching a protected page counts as success, even if the
+    website shows its own login form behind the authenticating proxy.
 
     Raises:
         CannotObserve: as `Vantage.dial` and `refusals.attempt`.
@@ -84,7 +85,7 @@ def sign_in(
 
 
 class _Login:
-    """One login. Each look at the screen ends in a move, in an outcome, or in the next look."""
+    """State machine for one login. Each poll of the page leads to an action, an outcome or another poll."""
 
     def __init__(
         self, window: Window, url: str, account: Account, is_public: Callable[[str], bool], patience: float
@@ -99,7 +100,7 @@ class _Login:
 
     @property
     def is_accepted(self) -> bool:
-        """Whether the provider has sent the browser on after the password, and without an error."""
+        """Whether the provider redirected the browser without an error after the password was submitted."""
         later = self._window.visited[self._visits_before_password :] if self.sent_password else []
         leaving = (
             url for url in later if host_of(url) != self._account.provider or place(url) == self._callback
@@ -112,20 +113,20 @@ class _Login:
         for _ in range(_MOST_MOVES):
             if outcome := self._next():
                 return outcome
-        return Stuck(place(self._window.page.url), "", f"the login has not ended after {_MOST_MOVES} pages")
+        return Stuck(place(self._window.page.url), "", f"the login did not finish within {_MOST_MOVES} pages")
 
     def _next(self) -> Outcome | None:
-        """Watch until a move is made, and return None then."""
+        """Poll the page until the login has an outcome, or return None after performing an action."""
         window, last = self._window, None
         began = changed = idle = time.monotonic()
         deadline = deadlines.Deadline(SECONDS)
         while (now := time.monotonic()) < began + deadline.limit:
             screen = window.look()
-            # A look waits for a busy page, and that is no time for which the page was at rest.
+            # Reading a busy page blocks, and that delay must not count as idle time.
             seen = time.monotonic()
             if screen is None or screen != last or window.is_changing:
                 last, changed, idle = screen, seen, seen
-                # A website may never come to rest, and it need not.
+                # Some websites never become idle, which is not an error.
                 if screen is None or not self._is_back(screen) or now < began + 2 * self._patience:
                     continue
                 changed = began
@@ -134,7 +135,7 @@ class _Login:
             if self._moved(screen):
                 return None
             if self._is_back(screen) and not self._is_at_callback(screen):
-                # A script may draw the page of a stranger until it knows of the session.
+                # A script may render the signed-out page until it has loaded the session.
                 is_clear = screen.lines and not (
                     window.is_loading or forms.asks_for_login(screen, self._offered)
                 )
@@ -158,7 +159,7 @@ class _Login:
             return False
         if screen.host != host_of(self._url):
             return True
-        # Both have one host, so only the request and its callback tell them apart.
+        # The website and the provider share a host, so only the request and its callback distinguish them.
         return bool(self._callback) and self._callback not in map(place, self._window.visited)
 
     def _is_back(self, screen: Screen) -> bool:
@@ -166,13 +167,13 @@ class _Login:
         return at_website and (self.sent_password or self._callback in map(place, self._window.visited))
 
     def _is_at_callback(self, screen: Screen) -> bool:
-        """A script may still redeem the code, unless the answer was an error."""
+        """Return whether the browser is on a callback page where a script may still redeem the code."""
         has_answer = not {"code", "error"}.isdisjoint(parse_qs(urlsplit(screen.url).query))
         is_root = urlsplit(self._callback).path in {"", "/"}
         return has_answer and not is_root and self._window.status < HTTPStatus.BAD_REQUEST
 
     def _moved(self, screen: Screen) -> bool:
-        """Make the move that a screen calls for; return whether there is one."""
+        """Perform the action that the page requires, and return whether there was one."""
         if self._window.status >= HTTPStatus.INTERNAL_SERVER_ERROR or self._is_back(screen):
             return False
         if not self._is_at_provider(screen):
@@ -203,7 +204,7 @@ class _Login:
             if fields.password:
                 self._fill(fields.password, self._account.password)
         except BrowserError:
-            return True  # the page was drawn anew, and nothing has been sent
+            return True  # the page was re-rendered, and nothing has been sent
         self._sent_name, self.sent_password = True, fields.password is not None
         self._lines_before, self._visits_before_password = screen.lines, len(self._window.visited)
         self._pressed.clear()
@@ -217,25 +218,25 @@ class _Login:
         element.press("End", timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS))
 
     def _send(self, screen: Screen, last: Control) -> None:
-        """Send the fields in one way only, since a second could be another attempt."""
+        """Submit the form by either a click or Enter. Doing both could count as two login attempts."""
         typed_in = self._window.element(last)
         now = self._window.look()
         button = forms.submit_button(now, last) if now and now.url == screen.url else None
         if not self._clicked(button):
-            with suppress(BrowserError):  # the next look tells what has happened
+            with suppress(BrowserError):  # the next poll shows the result
                 typed_in.press(
                     "Enter", timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS), no_wait_after=True
                 )
 
     def _clicked(self, button: Control | None) -> bool:
         if button is not None:
-            # By a script: a banner about cookies may lie over the button.
-            with suppress(BrowserError):  # the next look tells what has happened
+            # Click with JavaScript, because a cookie banner may cover the button.
+            with suppress(BrowserError):  # the next poll shows the result
                 self._window.element(button).evaluate("button => button.click()")
         return button is not None
 
     def _at_website(self, screen: Screen) -> Outcome | None:
-        """Judge the page to which the provider has sent the browser; None after the first page was opened again."""
+        """Evaluate the page that the provider redirected to. Return None after reopening the start URL."""
         status = self._window.status
         if status >= HTTPStatus.BAD_REQUEST:
             return Refused(screen.host, f"HTTP {status} at {place(screen.url)}: {_words(screen.lines)}")
@@ -248,7 +249,7 @@ class _Login:
         return Arrived(place(screen.url), screen.title)
 
     def _ended(self, screen: Screen) -> Outcome:
-        """Say why a screen at rest calls for no move."""
+        """Explain why the login cannot continue from an idle page."""
         status, provider = self._window.status, self._account.provider
         if self._window.failure:
             return Stuck(place(self._window.visited[-1]), "", self._window.failure)
@@ -259,13 +260,13 @@ class _Login:
         elif self._is_at_provider(screen):
             return self._ended_at_provider(screen)
         elif self._is_back(screen):
-            why = f"the website does not go on from its callback: {_words(screen.lines)}"
+            why = f"the website stays on its callback page: {_words(screen.lines)}"
         elif self.sent_password:
             why = f"the login does not lead back to {host_of(self._url)}"
         elif screen.host == host_of(self._url):
             why = f"it offers no login at {provider} (HTTP {status})"
         else:
-            why = f"the login goes on at {screen.host}, and the password is typed only at {provider}"
+            why = f"the login continues at {screen.host}, but the password is only entered at {provider}"
         return Stuck(place(screen.url), screen.title, why)
 
     def _ended_at_provider(self, screen: Screen) -> Outcome:

@@ -1,4 +1,4 @@
-"""Playwright's errors, which can be named without the extra "browser"; nothing raises them then."""
+"""Playwright's exceptions, with placeholders for installations without the "browser" extra."""
 
 from __future__ import annotations
 

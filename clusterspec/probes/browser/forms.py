@@ -1,7 +1,7 @@
-"""What a person would do on a page of an unknown provider, decided from the screen alone.
+"""Choose the fields and buttons to use on the login page of an unknown identity provider.
 
-Fields are known by their type and by the hints for password managers. Buttons are known by their English labels, which
-the browser asks for; in another language, the only button that sends a form is taken.
+Fields are recognized by their type and their password manager hints. Buttons are recognized by their labels, which
+the browser requests in English. In other languages, a page's only submit button is used.
 """
 
 from __future__ import annotations
@@ -36,13 +36,13 @@ _NEVER = _words(
     r"cancel|deny|decline|reject|no|don.?t|do not|back|return|again|forgot\w*|reset|recover\w*|change|delete|remove"
     r"|register|create|sign ?up|(?:sign|log) ?out|show|hide|toggle|another|different"
 )
-"""What leaves a login, or changes an account."""
+"""Labels of buttons that abandon the login or modify the account."""
 _LONGEST_LABEL = 60
 
 
 @dataclass(frozen=True, slots=True)
 class Fields:
-    """The fields of a screen by their meaning. further: those that must be filled, and are none of the others."""
+    """The input fields of a page, classified by purpose. further: any other required fields."""
 
     name: Control | None = None
     password: Control | None = None
@@ -52,7 +52,7 @@ class Fields:
 
 
 def fields_of(screen: Screen) -> Fields:
-    """Sort the fields of a screen."""
+    """Classify the input fields of a page."""
     secret = [control for control in screen.fields if control.type == "password"]
     codes = [control for control in screen.fields if _is_code(control)]
     passwords = [control for control in secret if control not in codes]
@@ -67,7 +67,7 @@ def fields_of(screen: Screen) -> Fields:
 
 
 def submit_button(screen: Screen, last: Control) -> Control | None:
-    """Return the button that sends the fields; None if Enter in the last one does."""
+    """Return the submit button, or None if pressing Enter in the last field submits the form."""
     if last.submits:
         return None
     after = [
@@ -77,7 +77,7 @@ def submit_button(screen: Screen, last: Control) -> Control | None:
 
 
 def login_offer(screen: Screen, pressed: Collection[str]) -> Control | None:
-    """Return the control by which a website offers a login, a provider's first. pressed: labels to leave out."""
+    """Return a website's login button, preferring SSO. pressed: the keys of buttons to skip."""
     has_password = fields_of(screen).password is not None
     least = offers.SINGLE_SIGN_ON if has_password else offers.ANY_LOGIN
     ranked = [
@@ -90,7 +90,7 @@ def login_offer(screen: Screen, pressed: Collection[str]) -> Control | None:
 
 
 def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
-    """Return whether a website's page is for somebody without a session. offered: what it showed to a stranger."""
+    """Return whether a page is a signed-out page. offered: the login buttons seen before signing in."""
     if any(offers.is_sign_out(button.label, button.url) for button in screen.buttons):
         return False
     return fields_of(screen).password is not None or any(
@@ -99,7 +99,7 @@ def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
 
 
 def way_to_password(screen: Screen, pressed: Collection[str]) -> Control | None:
-    """Return the choice that leads to a password, on a page without fields."""
+    """Return the button that selects password login on a page without fields."""
     buttons = [button for button in _harmless(screen) if key_of(button) not in pressed]
     plain = [button for button in buttons if not _is_other_way(button)]
     named = [button for button in plain if _BY_PASSWORD.search(button.label)]
@@ -107,7 +107,7 @@ def way_to_password(screen: Screen, pressed: Collection[str]) -> Control | None:
 
 
 def way_to_website(screen: Screen, pressed: Collection[str]) -> Control | None:
-    """Return the button of a page after the password: one that puts an offer off, or consents."""
+    """Return the button that skips a prompt or grants consent after the password was submitted."""
     buttons = [button for button in screen.buttons if key_of(button) not in pressed]
     if later := next((button for button in buttons if _LATER.search(button.label)), None):
         return later
@@ -118,7 +118,7 @@ def way_to_website(screen: Screen, pressed: Collection[str]) -> Control | None:
 
 
 def beyond_a_password(screen: Screen, *, after_password: bool) -> str:
-    """Return what a page asks for that a name and a password cannot give; "" for nothing."""
+    """Describe any input that a page requires besides a username and password, or return ""."""
     fields = fields_of(screen)
     if fields.new_password:
         return "a new password"
@@ -142,7 +142,7 @@ def _further_factor(screen: Screen) -> str:
 
 
 def key_of(button: Control) -> str:
-    """Return what tells a button from the others, also on a later page."""
+    """Return a key that identifies a button across page loads."""
     return f"{button.label} {offers.path_of(button.url)}".strip()
 
 
@@ -154,7 +154,7 @@ def _is_code(control: Control) -> bool:
 
 
 def _name_among(texts: Sequence[Control], password: Control | None) -> Control | None:
-    """One that is called so; else the field before the password, or the only one."""
+    """Return the field labelled as a username, else the field before the password, else the only field."""
     for control in texts:
         if control.type == "email" or _NAME.search(f"{control.hints} {control.label}"):
             return control
@@ -176,7 +176,7 @@ def _is_other_way(button: Control) -> bool:
 
 
 def _onward(candidates: Sequence[Control], buttons: Sequence[Control]) -> Control | None:
-    """Return the first that says "go on", or else the only one of all buttons that sends a form."""
+    """Return the first candidate with a label such as "Continue", or else the page's only submit button."""
     sending = [button for button in buttons if button.submits]
     only = [button for button in sending if len(sending) == 1 and button in candidates]
     return next(iter([button for button in candidates if _ONWARD.search(button.label)] or only), None)

@@ -1,4 +1,4 @@
-"""A whole login in a browser, from an application to the identity provider and back, and the sign-out."""
+"""Sign in to an application through its identity provider in a browser, and sign out again."""
 
 from __future__ import annotations
 

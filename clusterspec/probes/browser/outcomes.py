@@ -1,4 +1,4 @@
-"""How a sign-in in a browser ended, as values."""
+"""The possible outcomes of a browser sign-in."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True, slots=True)
 class SignedIn:
-    """The identity provider signed the user in. asked: for the password; otherwise it still had a session."""
+    """The identity provider signed the user in. asked: it prompted for the password instead of using a session."""
 
     asked: bool
 
@@ -79,7 +79,7 @@ class Arrived:
 
 @dataclass(frozen=True, slots=True)
 class NeedsPerson:
-    """The provider asks for what a name and a password cannot give. wants: such as "a passkey"."""
+    """The provider requires more than a username and password. wants: for example "a passkey"."""
 
     url: str
     wants: str

@@ -1,7 +1,7 @@
-"""More processor time for the browser, where the run has CAP_SYS_NICE; elsewhere nothing changes.
+"""Raise the browser's CPU priority if the process has CAP_SYS_NICE.
 
-Beside a lab and five other scenarios on two processors, a login to Vault took up to 77 s. Its authorization code lives
-for 60 s.
+On two CPUs shared with a lab and five other scenarios, a Vault login took up to 77 s, but its authorization code
+expires after 60 s.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
 NICE = -7
-"""About 5 times the weight of another process, and so less than the 8 of a lab, whose leases must not expire."""
+"""About 5 times the default CPU weight. A lab gets 8 times, because its leases must not expire."""
 
 
 @contextmanager
@@ -35,7 +35,7 @@ def raised() -> Generator[None]:
 
 
 def raise_session(chromium: Browser) -> None:
-    """Give `NICE` to Chromium's own session: with autogroups, that of a process counts only inside it (sched(7))."""
+    """Apply `NICE` to Chromium's autogroup. A process's nice value only counts within its group (sched(7))."""
     with suppress(OSError, BrowserError):
         protocol: Any = chromium.new_browser_cdp_session()
         process = protocol.send("SystemInfo.getProcessInfo")["processInfo"][0]

@@ -1,6 +1,6 @@
-"""What a person sees in a window, on a page of any product: its text, its fields and its buttons, also in shadow trees.
+"""Read the visible text, fields and buttons of any web page, including its shadow DOM.
 
-Login pages have hidden fields for password managers, so only what is visible counts.
+Hidden elements are ignored, because login pages have hidden fields for password managers.
 """
 
 from __future__ import annotations
@@ -74,14 +74,14 @@ _READ = """() => {
 }"""
 _LOOK_MILLISECONDS = 150
 _LONGEST_REQUEST_SECONDS = 20.0
-"""A request of a script that takes longer is a stream, for which nobody waits."""
+"""A script request that takes longer than this is treated as a stream and is not awaited."""
 
 
 @dataclass(frozen=True, slots=True)
 class Control:
     """A visible field, link or button.
 
-    type: "button", or that of the field. hints: its name, id, `autocomplete` and `inputmode`.
+    type: "button", or the input type. hints: its name, id, `autocomplete` and `inputmode`.
     submits: a button sends its form; a field's form has such a button, so that Enter sends it.
     """
 
@@ -97,7 +97,7 @@ class Control:
 
 @dataclass(frozen=True, slots=True)
 class Screen:
-    """One look at a page. lines: its text. passkey: it has asked the browser for one."""
+    """A snapshot of a page. lines: the visible text. passkey: whether the page requested a passkey."""
 
     url: str = field(repr=False)
     title: str = field(default="", compare=False)
@@ -112,17 +112,17 @@ class Screen:
 
     @property
     def fields(self) -> list[Control]:
-        """What can be typed in."""
+        """The input fields."""
         return [control for control in self.controls if control.type != "button"]
 
     @property
     def buttons(self) -> list[Control]:
-        """What can be clicked."""
+        """The buttons and links."""
         return [control for control in self.controls if control.type == "button"]
 
 
 class Window:
-    """Watches a visitor's window, and those that it opens. visited: the URLs of their pages, also of redirects."""
+    """Tracks a visitor's window and its popups. visited: all page URLs, including redirects."""
 
     def __init__(self, visitor: Visitor) -> None:
         self.visitor = visitor
@@ -147,19 +147,19 @@ class Window:
 
     @property
     def is_loading(self) -> bool:
-        """Whether a page, a script or an answer to one is on its way."""
+        """Whether a page, a script or a script's request is still loading."""
         return bool(self._awaited())
 
     @property
     def is_changing(self) -> bool:
-        """Likewise, but without what a script only reads: pages do that all the time."""
+        """Like `is_loading`, but ignores GET requests from scripts, which many pages send continuously."""
         return any(
             request.resource_type in {"document", "script"} or request.method != "GET"
             for request in self._awaited()
         )
 
     def look(self) -> Screen | None:
-        """Return the screen after a moment; None while one page replaces another."""
+        """Wait briefly and return a snapshot of the page, or None during a navigation."""
         try:
             self.page.wait_for_timeout(_LOOK_MILLISECONDS)
             self._read = self.page.evaluate_handle(_READ)
@@ -172,7 +172,10 @@ class Window:
         return Screen(facts["url"], facts["title"], tuple(facts["lines"]), controls, facts["passkey"])
 
     def element(self, control: Control) -> ElementHandle:
-        """Return a control of the last look. It is bound to that page, so nothing can be typed into a later one."""
+        """Return the element for a control in the last snapshot.
+
+        The handle is bound to that page, so input cannot reach a later page.
+        """
         read = cast("JSHandle", self._read)
         return cast("ElementHandle", read.evaluate_handle("(read, at) => read.elements[at]", control.index))
 
@@ -202,7 +205,7 @@ class Window:
 
 
 def _is_page(request: Request) -> bool:
-    """The first request of a new window has no frame yet."""
+    """Return whether a request is a top-level navigation. A new window's first request has no frame yet."""
     if not request.is_navigation_request():
         return False
     with suppress(BrowserError):

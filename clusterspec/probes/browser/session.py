@@ -1,7 +1,7 @@
-"""Chromium, and one visitor's window in it.
+"""Manage a Chromium process and the isolated browser sessions (visitors) in it.
 
-One process of Chromium serves many visitors: each has its own context (cookies, storage) and vantage point. All files
-of the browser are below one folder.
+Each visitor has its own context (cookies, storage) and vantage point. The browser keeps all its files in one
+directory.
 """
 
 from __future__ import annotations
@@ -43,15 +43,15 @@ SECONDS = 60.0
 _STARTS = 90.0
 """How long Chromium itself may take to start: several may do so at once, each for the first time."""
 FLAGS = (
-    "--no-sandbox",  # as root there is no other way
+    "--no-sandbox",  # required when running as root
     "--disable-gpu",
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
     "--no-first-run",
-    "--disable-quic",  # UDP does not go through SOCKS as browsers speak it
+    "--disable-quic",  # browsers cannot send UDP through SOCKS
     "--disable-features=AutofillServerCommunication,HttpsUpgrades,MediaRouter,OptimizationHints,Translate",
-    # Not even loopback is reached by another way, and no name is resolved here.
+    # Send everything through the proxy, including loopback traffic and DNS lookups.
     "--proxy-bypass-list=<-loopback>",
     f"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE {LOOPBACK}",
 )
@@ -71,7 +71,7 @@ class Visit:
     """The page in a window.
 
     url: without query and fragment, which may hold codes and tokens. status: of the page's answer; None if unknown.
-    text: cut. console: errors and warnings of scripts. Title, text and console do not count in a comparison.
+    text: truncated. console: errors and warnings of scripts. Title, text and console do not count in a comparison.
     """
 
     url: str
@@ -92,7 +92,7 @@ class Visitor:
         self.context, self.vantage = context, vantage
         self._relay, self._roots = relay, roots
         self._console: list[str] = []
-        self._sure: set[str] = set()
+        self._verified_hosts: set[str] = set()
         self._scale_timeout()
         if deadlines.is_compensating():
             # Playwright fixes an action's timeout when the action begins, so follow the load from request to request.
@@ -171,11 +171,11 @@ class Visitor:
         self.context.set_default_timeout(deadlines.scale_timeout(SECONDS) * 1000)
 
     def _foreign(self, host: str) -> NetworkFailure | None:
-        if self._roots is None or host in self._sure or host == LOOPBACK:
+        if self._roots is None or host in self._verified_hosts or host == LOOPBACK:
             return None
         found = trust.shows(self.vantage, host, self._roots)
         if found is None:
-            self._sure.add(host)
+            self._verified_hosts.add(host)
         return found
 
     def _listen(self, message: ConsoleMessage) -> None:
@@ -184,10 +184,10 @@ class Visitor:
 
 
 class Browser:
-    """One Chromium. Nothing starts before the first visitor; `close` ends it and all its relays."""
+    """A Chromium process that starts with the first visitor. `close` stops it and all its relays."""
 
     def __init__(self, folder: Path, roots: Path | None) -> None:
-        """folder: empty, its own; roots: PEM of the only authorities to trust, None for those of this machine."""
+        """folder: an empty directory for the browser. roots: a PEM file of the CAs to trust; None for the system's."""
         self.folder, self.roots = folder, roots
         self._playwright: Playwright | None = None
         self._chromium: Chromium | None = None
@@ -234,7 +234,7 @@ class Browser:
         self._relays.clear()
 
     def _relay_of(self, vantage: Vantage) -> Relay:
-        # Not by its name: a rebuilt target has other vantage points of the same names.
+        # Compare objects, because a rebuilt target has new vantage points with the same names.
         for known, relay in self._relays:
             if known == vantage:
                 return relay
@@ -246,7 +246,7 @@ class Browser:
             return self._chromium
         if line := extras.lacking("browser"):
             raise CannotObserve("anything in a browser", "this machine", line)
-        from playwright.sync_api import sync_playwright  # noqa: PLC0415 - of the extra
+        from playwright.sync_api import sync_playwright  # noqa: PLC0415 - an optional dependency
 
         # The shell is the same engine without the browser's own user interface, which each window would load.
         program = shutil.which("chromium-headless-shell") or shutil.which("chromium")

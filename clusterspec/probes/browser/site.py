@@ -1,4 +1,4 @@
-"""An application as a browser has it: its address, what each application's pages offer, and requests from a page."""
+"""The interface and shared helpers for driving an application's web UI in a browser."""
 
 from __future__ import annotations
 
@@ -38,13 +38,13 @@ class Site:
 
     @property
     def url(self) -> str:
-        """Its address, without a path."""
+        """The application's base URL, without a path."""
         parts = urlsplit(self.login_start)
         return f"{parts.scheme}://{parts.netloc}"
 
     @property
     def host(self) -> str:
-        """Its host."""
+        """The application's hostname."""
         return urlsplit(self.login_start).hostname or ""
 
     @property
@@ -57,7 +57,7 @@ class Site:
         return page.url.startswith(f"{self.url}/")
 
     def front(self, page: Page) -> Stuck | None:
-        """Open its front page; return what is wrong with it. It may redirect to the identity provider."""
+        """Open the front page and return `Stuck` on an HTTP error. A redirect to the identity provider is allowed."""
         answer = page.goto(f"{self.url}/", wait_until="domcontentloaded")
         status = answer.status if answer else 0
         return halted(page, f"its front page is HTTP {status}") if self.shows(page) and status != OK else None
@@ -65,7 +65,7 @@ class Site:
 
 @dataclass(frozen=True, slots=True)
 class Held:
-    """The session of a window at an application: cookies, or a token in its storage. Neither is shown."""
+    """A browser's session credentials for an application: cookies or a stored token. Both are hidden from repr."""
 
     cookies: tuple[Cookie, ...] = field(default=(), repr=False)
     token: str = field(default="", repr=False)
@@ -113,7 +113,7 @@ def cookies_for(page: Page, site: Site) -> Held:
 
 @contextmanager
 def holding(page: Page, held: Held) -> Generator[None]:
-    """Give the window old cookies; afterwards it has neither these nor those that replaced them."""
+    """Restore old cookies inside the block, then delete them and any replacements."""
     page.context.add_cookies(cast("Any", list(held.cookies)))
     try:
         yield
@@ -132,7 +132,7 @@ def allowed(page: Page, what: str, status: int, refused: int) -> bool | Stuck:
 
 
 def halted(page: Page, because: str) -> Stuck:
-    """Return that the login stopped at this page."""
+    """Return a `Stuck` outcome for the current page."""
     return Stuck(place(page.url), page.title(), because)
 
 

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 LOOPBACK = "127.0.0.1"
 CONNECTIONS = 64
-"""More at once wait in the listener's queue."""
+"""The maximum number of concurrent connections. Further clients wait in the listen queue."""
 _CHUNK = 64 * 1024
 _IDLE = 60.0
 """Seconds until an idle connection is closed."""
@@ -58,7 +58,7 @@ class Relay:
         self._open: set[socket.socket] = set()
         self._threads: set[threading.Thread] = set()
         self._lock = threading.Lock()
-        self._room = threading.BoundedSemaphore(CONNECTIONS)
+        self._slots = threading.BoundedSemaphore(CONNECTIONS)
         self._closed = False
         self._failures: dict[tuple[str, int], NetworkFailure | CannotObserve] = {}
         self._acceptor = threading.Thread(target=self._accept, daemon=True, name=f"socks {vantage.name}")
@@ -66,7 +66,7 @@ class Relay:
 
     @property
     def server(self) -> str:
-        """Its address for the browser: "socks5://address:port"."""
+        """The proxy URL for the browser: "socks5://address:port"."""
         return f"socks5://{LOOPBACK}:{self._listener.getsockname()[1]}"
 
     @property
@@ -88,18 +88,18 @@ class Relay:
             with contextlib.suppress(OSError):
                 sock.shutdown(socket.SHUT_RDWR)
         self._acceptor.join(_JOIN)
-        with self._lock:  # no earlier: until then it may have accepted a client
+        with self._lock:  # only now can the acceptor add no more threads
             threads = list(self._threads)
         for thread in threads:
             thread.join(_JOIN)
 
     def _accept(self) -> None:
         while not self._closed:
-            self._room.acquire()
+            self._slots.acquire()
             try:
                 client, _ = self._listener.accept()
             except OSError:
-                self._room.release()
+                self._slots.release()
                 return
             thread = threading.Thread(target=self._serve, args=(client,), daemon=True, name="socks")
             with self._lock:
@@ -116,7 +116,7 @@ class Relay:
         finally:
             with self._lock:
                 self._open.discard(client)
-            self._room.release()
+            self._slots.release()
 
     def _converse(self, client: socket.socket) -> None:
         host, port = _greeted(client)
@@ -148,7 +148,7 @@ class Relay:
 
 
 def _greeted(client: socket.socket) -> tuple[str, int]:
-    """Return where the client wants to go: host (a name or an address) and port."""
+    """Perform the SOCKS handshake and return the requested host and port."""
     version, methods = _exactly(client, 2)
     if version != _VERSION:
         raise _NotSocks

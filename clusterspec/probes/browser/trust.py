@@ -46,9 +46,9 @@ def establish(home: Path, roots: Path | None) -> None:
 
 
 def added_to_this_machine(folder: Path) -> Path | None:
-    """Return a PEM file in a folder with the trusted authorities that are no public ones; None without any.
+    """Write this machine's trusted private CAs to a PEM file and return its path, or None if there are none.
 
-    Chromium reads neither the machine's file nor SSL_CERT_FILE. Without certutil it cannot be given any.
+    Chromium reads neither the system CA bundle nor SSL_CERT_FILE. CAs can only be added with certutil.
     """
     added = authorities.added()
     if not added or shutil.which("certutil") is None:
@@ -59,7 +59,7 @@ def added_to_this_machine(folder: Path) -> Path | None:
 
 
 def require_all_given() -> None:
-    """Raise CannotObserve if the browser lacks authorities that all other clients trust: its refusal says nothing."""
+    """Raise CannotObserve if private CAs cannot be added to the browser, which makes its TLS errors meaningless."""
     if authorities.added():
         _program()
 

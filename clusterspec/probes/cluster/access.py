@@ -1,6 +1,6 @@
-"""Whether an identity is authorized for a request to the Kubernetes API: impersonation, and dry runs for changes.
+"""Test whether an identity is authorized for a Kubernetes API request, using impersonation and dry runs.
 
-The operator needs the right to impersonate. A dry run includes authorization and admission, and changes nothing.
+The operator needs the impersonate permission. A dry run includes authorization and admission, and changes nothing.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ class Identity:
 
     @property
     def is_node(self) -> bool:
-        """The identity of a kubelet."""
+        """Whether this is the identity of a kubelet."""
         return self.group == _NODES
 
     @classmethod
@@ -73,9 +73,10 @@ class Denied:
 
 @dataclass(frozen=True, slots=True)
 class BootstrapToken:
-    """A token by which nodes join. secret: its Secret; ends: UTC, None for never. groups: those that it adds.
+    """A bootstrap token for joining nodes.
 
-    name: that of its Secret again, since the evidence redacts a field that is named "secret".
+    secret: the name of its Secret. ends: the expiry in UTC; None for never. groups: its extra groups. name: a copy of
+    `secret`, because evidence redacts fields with that name.
     """
 
     secret: str
@@ -116,7 +117,7 @@ def may(api: Api, verb: str, resource: str, group: str = "", namespace: str = ""
         raise CannotObserve(what, api.vantage.name, refusal(reply))
     allowed = part(parsed(reply.data) or {}, "status").get("allowed")
     if not isinstance(allowed, bool):
-        raise CannotObserve(what, api.vantage.name, "the answer is no access review")
+        raise CannotObserve(what, api.vantage.name, "the response is not a SelfSubjectAccessReview")
     return allowed
 
 
@@ -128,7 +129,10 @@ def bootstrap_tokens(api: Api) -> tuple[BootstrapToken, ...]:
 
 
 def needlessly_permanent(tokens: tuple[BootstrapToken, ...]) -> list[BootstrapToken]:
-    """Talos keeps the token of its machine configuration for ever. If two look like that, one is left over."""
+    """Return the tokens that never expire, except the one that Talos keeps for its machine configuration.
+
+    If several tokens look like the Talos token, all are returned, because at least one is a leftover.
+    """
     permanent = [one for one in tokens if one.ends is None]
     of_talos = [one for one in permanent if one.groups == "system:bootstrappers:nodes"]
     return [one for one in permanent if [one] != of_talos]

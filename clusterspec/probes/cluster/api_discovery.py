@@ -1,4 +1,4 @@
-"""The kinds that an API server lists."""
+"""Discover the resource kinds that an API server can list."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryLi
 
 
 def asked_as(api: Api, what: str, path: str, accept: str) -> tuple[bytes, Mapping[str, str]]:
-    """Return the body and the headers of the answer in a media type. Raises CannotObserve."""
+    """Request a path in a given media type and return the body and headers. Raises CannotObserve."""
     reply = api.request("GET", path, what=what, extra={"Accept": accept})
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(what, api.vantage.name, f"{reply} ({api.server})")
@@ -52,7 +52,7 @@ def listable(api: Api) -> tuple[list[Served], datetime]:
 
 
 def _served_by_group(api: Api) -> list[Served]:
-    """Before Kubernetes 1.30 each group is asked."""
+    """Query each API group separately, for Kubernetes before 1.30, which lacks aggregated discovery."""
 
     def kinds(path: str) -> list[JsonObject]:
         try:

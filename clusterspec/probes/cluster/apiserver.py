@@ -19,11 +19,11 @@ if TYPE_CHECKING:
 
 _OK = 200
 _READY = "ok"
-"""The whole answer of /readyz; a proxy's page has status 200, too."""
+"""The expected body of /readyz. The status is not enough, because a proxy's page may also return 200."""
 _DENIED = (401, 403)
 _ANNOTATION = "clusterspec/last-write"
 _LATE = 3.0
-"""Extra seconds for the error of a busy server, which would else count as no answer."""
+"""Extra seconds to wait for a busy server's error response before reporting a timeout."""
 _TRIES = 3
 """How often a write is sent while the server closes the connection. At the time limit, the request's handler and the
 timeout filter race; if the handler has begun its 504, the filter aborts the connection (k8s.io/apiserver,
@@ -127,14 +127,14 @@ def can_write(
 
     Args:
         vantage: the source of the connection.
-        kubeconfig: credentials with the right to patch the Lease.
+        kubeconfig: credentials with permission to patch the Lease.
         address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
-        namespace: of the Lease.
-        name: of the Lease.
+        namespace: the Lease's namespace.
+        name: the Lease's name.
         timeout: the server's time limit in seconds; each of up to three tries takes at most 8 s more.
 
     Raises:
-        CannotObserve: the Lease does not exist, or the credentials lack the right; or as `api_health`.
+        CannotObserve: the Lease does not exist, or the credentials lack permission; or as `api_health`.
 
     """
     api = Api(kubeconfig, vantage, address=address, timeout=timeout + _LATE)
@@ -160,5 +160,5 @@ def can_write(
     except (ValueError, KeyError, TypeError):
         echoed = None
     if echoed != nonce:
-        return WriteRefused(reply.status, "the answer lacks the written value")
+        return WriteRefused(reply.status, "the response does not contain the written value")
     return Written(time.monotonic() - began)

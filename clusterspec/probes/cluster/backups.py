@@ -96,7 +96,7 @@ class Folder:
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """A Job. succeeded, failed: numbers of pods. over: why it failed for good; "" if it did not."""
+    """A Job. succeeded, failed: pod counts. over: the reason for a permanent failure, or ""."""
 
     name: str
     succeeded: int = 0
@@ -136,7 +136,7 @@ def folder(api: Api, namespace: str, name: str) -> Folder | None:
     names = {each["name"] for each in mounts if each["mountPath"] == FOLDER}
     volumes = (one for one in parts(pod, "volumes") if one["name"] in names)
     claims = {part(one, "persistentVolumeClaim").get("claimName") for one in volumes}
-    if claims == {None}:  # a volume without a claim, as NFS
+    if claims == {None}:  # a volume without a PVC, such as NFS
         return None
     for spec in (part(item, "spec") for item in api.list("the volumes", "/api/v1/persistentvolumes")):
         owner, place = part(spec, "claimRef"), part(spec, "hostPath") or part(spec, "local")
@@ -180,7 +180,7 @@ def snapshots(pod: Vantage, where: str = FOLDER) -> tuple[Snapshot, ...]:
 
 
 def snapshots_on(node: Vantage, path: str) -> tuple[Snapshot, ...]:
-    """Return the same for a folder of a node. node: a vantage point that sees the node's processes."""
+    """Return the finished snapshots in a node directory. node: a vantage point that sees the node's processes."""
     # The root of PID 1 is the node's file system.
     return snapshots(node, f"/proc/1/root{path}")
 

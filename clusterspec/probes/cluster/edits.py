@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 _BY_THEMSELVES = frozenset(
     {"CertificateSigningRequest", "CiliumIdentity", "IPAddress", "PersistentVolume", "VolumeAttachment"}
 )
-"""Kinds of objects that controllers create for others, without an owner and with names of their own."""
+"""Kinds whose objects are created by controllers but have neither an owner nor a generateName."""
 _SECRET = "Secret"  # noqa: S105 - the name of the kind
 _UNDECLARED = frozenset({"f:metadata", "f:status"})
 

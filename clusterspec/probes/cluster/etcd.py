@@ -1,4 +1,4 @@
-"""The status of a member of etcd, by the HTTP/JSON gateway of its API v3."""
+"""Read etcd member status through the HTTP/JSON gateway of the v3 API."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Connections to a pod's port through the API server, as `kubectl port-forward` makes them.
+"""Connect to a pod's port through the API server, like `kubectl port-forward`.
 
-They begin inside the pod, on its loopback. So they need no address, and no NetworkPolicy applies to them, which would
-stop the API server's proxy for Services.
+These connections originate on the pod's loopback interface. They need no pod IP and, unlike the API server's Service
+proxy, are not subject to NetworkPolicies.
 """
 
 from __future__ import annotations
@@ -34,9 +34,10 @@ _PIECE = 65536
 
 @dataclass(frozen=True, slots=True)
 class Forwarded:
-    """The vantage point on a pod's loopback.
+    """A vantage point on a pod's loopback interface.
 
-    errors: what the container runtime said of failed connections. recorded: the scenario needs the right to forward.
+    errors: the container runtime's connection errors. recorded: whether to record port forwarding as a permission
+    that the scenario needs.
     """
 
     api: Api
@@ -93,7 +94,7 @@ class Forwarded:
         return tunnel
 
     def _relay(self, tunnel: Any, local: socket.socket) -> None:
-        """Copy in both directions until either side ends; in one thread, because TLS allows no more."""
+        """Copy data both ways until either side closes. Uses one thread, because a TLS socket is not thread-safe."""
         begun = set[bytes]()
         with (
             local,
@@ -124,12 +125,12 @@ class Forwarded:
 
 
 def rights_in(namespace: str) -> list[rights.Right]:
-    """Return the rights to forward a port. An API server may check a WebSocket for either verb."""
+    """Return the permissions for port forwarding. An API server may check a WebSocket for either verb."""
     return [rights.Right(verb, "pods/portforward", namespace) for verb in ("create", "get")]
 
 
 def _refusal(error: Exception) -> str:
-    """Without the headers of the answer, which the library's message has."""
+    """Describe a WebSocket error without the response headers that the library's message includes."""
     if not isinstance(error, websocket.WebSocketBadStatusException):
         return f"{type(error).__name__}: {error}"
     body: bytes = getattr(error, "resp_body", None) or b""

@@ -1,4 +1,4 @@
-"""Access to a Kubernetes API from a vantage point, with the credentials of a kubeconfig; answers are plain JSON.
+"""Access to a Kubernetes API from a vantage point, with the credentials of a kubeconfig; responses are plain JSON.
 
 The official client makes the connections. Its models are not used, because they refuse invalid objects, which probes
 must be able to see; nor is its dynamic client, which would add the requests of discovery to every connection.
@@ -43,9 +43,9 @@ _PAGES = 200
 _RESTARTS = 2
 _CONNECT_TIMEOUT = 5.0
 _WHOLE = 3
-"""Time limit for a whole answer, as a multiple of the timeout for its next bytes."""
+"""Timeout for a complete response, as a multiple of the read timeout."""
 _RETRIES = 10
-"""How often a request is repeated at the server's wish, as by client-go."""
+"""The maximum number of retries after a Retry-After response, as in client-go."""
 _API = "the Kubernetes API"
 _OK = range(200, 300)
 _METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
@@ -56,7 +56,7 @@ class Api:
     """A Kubernetes API with one set of credentials, from a vantage point.
 
     Each request opens a new connection, because a kept one may belong to a server that is gone. Only within
-    ``with api.burst:``, as for a look at every kind, do requests share connections.
+    ``with api.burst:``, for example when listing every kind, do requests share connections.
 
     Attributes:
         vantage: the source of the connections.
@@ -82,12 +82,12 @@ class Api:
             kubeconfig: the file, of which the current context counts; for a whole run, a `Kubeconfig.path`.
             vantage: the source of the connections.
             address: "HOST" or "HOST:PORT" instead of the kubeconfig's server.
-            timeout: seconds to wait for the next bytes of an answer.
-            recorded: whether the scenario that runs needs the rights of these requests (see `probes.cluster.rights`).
+            timeout: the read timeout in seconds.
+            recorded: whether to record the permissions that these requests need (see `probes.cluster.rights`).
 
         Raises:
             CannotObserve: the kubeconfig does not exist, is invalid, or yields no credential.
-            OutsideTheLab: a kind of it: the kubeconfig is a lab's, and the vantage point is not in that lab.
+            OutsideTheLab: the kubeconfig belongs to a lab, but the vantage point is not in that lab.
 
         """
         self.vantage = vantage
@@ -111,11 +111,11 @@ class Api:
         self._pools: urllib3.PoolManager = self.client.rest_client.pool_manager
         self._configuration = self.client.configuration
         self._configuration.refresh_api_key_hook = self._sign_in
-        # Here, so that the time of a plugin does not count as that of the first request.
+        # Authenticate now, so that a credential plugin's run time does not count towards the first request.
         self._sign_in()
 
     def _sign_in(self, *_: object) -> str:
-        """Give the client the user's present credential; return the header Authorization, or ""."""
+        """Pass the user's current credential to the client. Return the Authorization header, or ""."""
         try:
             now = kubeauth.credential(self._access, _WHOLE * self._timeout)
         except kubeauth.NoCredential as error:
@@ -128,13 +128,13 @@ class Api:
         return now.authorization
 
     def unrecorded(self) -> Api:
-        """The same API, for requests whose rights no scenario needs."""
+        """Return a copy whose requests are not recorded as permissions that a scenario needs."""
         other = copy.copy(self)
         other._recorded = False  # noqa: SLF001 - of this class
         return other
 
     def caching(self, cache: ListCache) -> Api:
-        """The same API, whose lists come from a cache. Single objects still come from the server."""
+        """Return a copy that serves lists from a cache. Single objects still come from the server."""
         other = copy.copy(self)
         other._cache = cache  # noqa: SLF001 - of this class
         return other
@@ -183,7 +183,7 @@ class Api:
             raise CannotObserve(what, self.vantage.name, refusal(reply))
         found = parsed(reply.data)
         if not found:
-            why = f"the answer is not a JSON object: {reply.data[:100]!r}"
+            why = f"the response is not a JSON object: {reply.data[:100]!r}"
             raise CannotObserve(what, self.vantage.name, why)
         return found
 
@@ -200,7 +200,7 @@ class Api:
                 continue
             page = self._object(what, reply) or {}
             if "items" not in page:
-                raise CannotObserve(what, self.vantage.name, f"the answer has no items: {str(page)[:200]}")
+                raise CannotObserve(what, self.vantage.name, f"the response has no items: {str(page)[:200]}")
             items += parts(page, "items")
             resume = str(part(page, "metadata").get("continue") or "")
             if not resume:
@@ -227,10 +227,10 @@ class Api:
         kind: str = "",
         extra: Mapping[str, str] | None = None,
     ) -> urllib3.BaseHTTPResponse | NetworkFailure:
-        """Send one request and return the whole answer, with any status.
+        """Send one request and return the complete response, with any status.
 
         kind: the content type of `body`; extra: more headers.
-        An answer 429 with Retry-After is waited out, for no longer in all than the timeout.
+        A 429 response with Retry-After is retried, waiting at most the timeout in total.
         Raises CannotObserve as `Vantage.dial`.
         """
         headers = {"Accept": "application/json", **(extra or {})}
@@ -309,7 +309,7 @@ class Api:
 
 
 def _retry_after(reply: urllib3.BaseHTTPResponse | NetworkFailure) -> int | None:
-    """The seconds after which a busy server wants the request again, as while its cache of a kind starts."""
+    """Return the Retry-After seconds of a 429 response, sent for example while a watch cache starts."""
     if isinstance(reply, NetworkFailure) or reply.status != HTTPStatus.TOO_MANY_REQUESTS:
         return None
     seconds = reply.headers.get("Retry-After", "")

@@ -34,11 +34,11 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 
 PLUGIN_SECONDS = 120.0
-"""After this time a credential plugin is ended. It is long enough to sign in with a browser."""
+"""The timeout for a credential plugin, long enough to sign in with a browser."""
 _EARLY = 10.0
-"""Seconds before its end at which a credential is renewed."""
+"""A credential is renewed this many seconds before it expires."""
 _PAUSE = 10.0
-"""Seconds for which the answer of a plugin stands, even if it is a failure or was refused."""
+"""A plugin's result is cached for at least this many seconds, even if it failed or was rejected."""
 _TOKEN = re.compile(r"[ -~]+")
 _CLUSTER_KEYS = (
     "server",
@@ -56,7 +56,7 @@ class NoCredential(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Credential:
-    """authorization: the value of that header. certificate, key: paths. Each is "" if the user has none."""
+    """A user's Authorization header and client certificate and key paths. Missing values are ""."""
 
     authorization: str = field(default="", repr=False)
     certificate: str = ""
@@ -104,7 +104,7 @@ _config.kube_config._create_temp_file_with_content = in_memory  # noqa: SLF001 -
 
 
 def data_file(entry: JsonObject, name: str) -> str:
-    """Return the path of what a cluster or a user has as `NAME-data`; "" if it has none. Raises NoCredential."""
+    """Return the path of an in-memory file with an entry's `NAME-data`, or "". Raises NoCredential."""
     try:
         return in_memory(b64decode(data)) if (data := entry.get(f"{name}-data")) else ""
     except (TypeError, ValueError):
@@ -150,7 +150,7 @@ _lock = threading.Lock()
 
 
 def _provided(config: Kubeconfig) -> str:
-    """The token of an `auth-provider`, by the client. Its loader is kept, since a refresh token may work only once."""
+    """Return the token of an `auth-provider`. The loader is cached, since a refresh token may be single-use."""
     provider = json.dumps(config.user["auth-provider"], default=str)
     name = part(config.user, "auth-provider").get("name")
     with _lock:
@@ -167,7 +167,7 @@ def _provided(config: Kubeconfig) -> str:
         except Exception as error:  # noqa: BLE001 - of the client, OAuth and the network; they may quote a token
             raise NoCredential(f"the auth-provider {name} failed: {type(error).__name__}") from None
     if "BearerToken" not in settings.api_key:
-        raise NoCredential(f"the auth-provider {name} gave no token")
+        raise NoCredential(f"the auth-provider {name} returned no token")
     return _bearer(settings.api_key["BearerToken"].removeprefix("Bearer "), f"the token of {name}")
 
 
@@ -198,7 +198,7 @@ class _Plugin:
             running.join(None if terminal else seconds)
             if running.is_alive():
                 raise NoCredential(
-                    f"{self._name} has not answered within {seconds:g} s; sign in with kubectl first"
+                    f"{self._name} did not respond within {seconds:g} s; sign in with kubectl first"
                 )
         if isinstance(self._answer, str):
             raise NoCredential(self._answer)
@@ -215,7 +215,7 @@ class _Plugin:
             answer, until = f"{self._name} {error}", time.time() + _PAUSE
         except (AttributeError, KeyError, TypeError, ValueError) as error:
             answer, until = (
-                f"{self._name} or its answer is malformed ({type(error).__name__})",
+                f"{self._name} or its output is malformed ({type(error).__name__})",
                 time.time() + _PAUSE,
             )
         with self._lock:
@@ -259,11 +259,11 @@ class _Plugin:
                 output, words = process.communicate(timeout=PLUGIN_SECONDS)
             except subprocess.TimeoutExpired as late:
                 end()
-                raise NoCredential(f"had not ended after {PLUGIN_SECONDS:g} s{_said(late.stderr)}") from None
+                raise NoCredential(f"timed out after {PLUGIN_SECONDS:g} s{_said(late.stderr)}") from None
             finally:
                 atexit.unregister(end)
         if process.returncode:
-            raise NoCredential(f"ended with {process.returncode}{_said(words)}")
+            raise NoCredential(f"exited with status {process.returncode}{_said(words)}")
         return output
 
     def _environment(self, *, terminal: bool) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""The official client of Kubernetes, set up for a kubeconfig's server, proxy and impersonation."""
+"""Configure the official Kubernetes client with a kubeconfig's server, proxy and impersonation."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 # The client's types differ from those of its stubs.
 _client: Any = kubernetes.client
 _KEPT = 16
-"""Connections to one server; the client's default depends on the number of processors."""
+"""The connection pool size per server. The client's default depends on the CPU count."""
 
 
 def connecting(
@@ -71,13 +71,13 @@ def _add_to_requests(pools: Any, more: list[tuple[str, str]]) -> None:
     """Add headers to every request, also to those of the official client, which cannot repeat a header."""
     urlopen = pools.urlopen
 
-    def with_more(*request: Any, **given: Any) -> Any:
+    def urlopen_with_headers(*request: Any, **given: Any) -> Any:
         headers = urllib3.HTTPHeaderDict(given.get("headers"))
         headers.extend(more)
         return urlopen(*request, **{**given, "headers": headers})
 
     if more:
-        pools.urlopen = with_more
+        pools.urlopen = urlopen_with_headers
 
 
 def _with_port(address: str) -> str:

@@ -1,4 +1,4 @@
-"""One context of kubeconfig files, read by the rules of kubectl, and a copy of it that stays with its cluster.
+"""Load a kubeconfig context by kubectl's rules, and keep an in-memory copy that is pinned to its cluster.
 
 The rules are those of client-go (`tools/clientcmd`): of several files, the first that has a name or a current context
 wins, and a relative path starts at the file that contains it. The Python client takes the last current context.
@@ -55,7 +55,7 @@ class Kubeconfig:
     def path(self) -> Path:
         """A kubeconfig in memory with only this context; it lasts as long as this process.
 
-        Whatever happens to the files, it leads to the same server with the same authority. See `of` for credentials.
+        The copy keeps its server and CA even if the original files change. Only credentials are refreshed.
         """
         with _lock:
             if self.destination not in _copies:
@@ -69,7 +69,7 @@ class Kubeconfig:
 
     @property
     def destination(self) -> str:
-        """All that decides where requests go, and in whose name."""
+        """A key made of all settings that determine the target server and the acting user."""
         acting = [self.user.get(key) for key in _IMPERSONATION]
         # Extensions are notes of other programs, such as the time of the last start.
         cluster = {key: value for key, value in self.cluster.items() if key != "extensions"}
@@ -123,7 +123,7 @@ def of(path: Path) -> Kubeconfig:
     """Return the context behind a `Kubeconfig.path`, or the current context of any other file. Raises Unusable.
 
     A copy takes over credentials that were renewed in its files, as long as their context still has the same server,
-    authority and user there.
+    CA and user there.
     """
     with _lock:
         if copy := _copy_at(path):
@@ -133,7 +133,7 @@ def of(path: Path) -> Kubeconfig:
 
 
 def is_copy(path: Path) -> bool:
-    """Whether it is a `Kubeconfig.path` of this process."""
+    """Return whether a path is a `Kubeconfig.path` of this process."""
     return _copy_at(path) is not None
 
 
@@ -144,12 +144,12 @@ def name_of(path: Path) -> str:
 
 
 def adopted(path: Path) -> Kubeconfig:
-    """Return the context behind the `Kubeconfig.path` of another process. Raises Unusable, as when that has ended."""
+    """Load the context from another process's `Kubeconfig.path`. Raises Unusable if that process has exited."""
     try:
         document = cast("JsonObject", json.loads(memory.read(path)))
         origin = next(each for each in parts(document, "extensions") if each["name"] == _ORIGIN)
     except (OSError, ValueError, StopIteration):
-        raise Unusable(f"{path} is no copy of a kubeconfig", "start the run again") from None
+        raise Unusable(f"{path} is not a copy of a kubeconfig", "start the run again") from None
     found = Contexts((path,), [document]).chosen(None)
     return replace(found, files=tuple(map(Path, origin["extension"]["files"])))
 
@@ -164,7 +164,7 @@ def read(files: Sequence[Path], context: str | None = None) -> Kubeconfig:
 
 
 class Contexts:
-    """All that some files contain, merged. Raises Unusable.
+    """The merged contents of several kubeconfig files. Raises Unusable.
 
     Attributes:
         current: the name of the current context; "" if there is none.
@@ -199,7 +199,7 @@ class Contexts:
         if name not in self.contexts:
             says = f'has no context "{name}"' if name else "has no current context"
             known = ", ".join(self.contexts) or "it has none"
-            raise Unusable(f"{self._named} {says}", f"name one by --context or cluster.context: {known}")
+            raise Unusable(f"{self._named} {says}", f"select one with --context or cluster.context: {known}")
         names = {key: str(self.contexts[name].get(key) or "") for key in ("cluster", "user", "namespace")}
         cluster = self.clusters.get(names["cluster"], {})
         if not cluster.get("server"):
@@ -217,7 +217,7 @@ class Contexts:
 
 
 def _with_authority(cluster: JsonObject) -> JsonObject:
-    """The cluster with the content of its authority's file, which tells it from the next cluster at that address."""
+    """Return the cluster entry with its CA file inlined. The CA distinguishes clusters at the same address."""
     found = dict(cluster)
     file = found.pop("certificate-authority", None)
     if file and not found.get("certificate-authority-data"):

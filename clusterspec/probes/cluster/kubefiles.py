@@ -1,4 +1,4 @@
-"""One kubeconfig file as clusters, contexts and users. No error quotes it, because it contains credentials."""
+"""Parse a kubeconfig file. Errors never quote the file, because it contains credentials."""
 
 from __future__ import annotations
 
@@ -15,15 +15,15 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 LARGEST = 16 * 2**20
-"""Bytes of a file."""
+"""The maximum file size in bytes."""
 _VALUES = 1_000_000
-"""Values of a file, with each alias counted as what it stands for."""
+"""The maximum number of YAML values in a file after expanding aliases."""
 SECTIONS = {"clusters": "cluster", "contexts": "context", "users": "user"}
 _PATHS = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
 
 
 class Unusable(Exception):
-    """The files do not lead to a cluster. says: what is wrong; change: what to do. Neither has a credential."""
+    """The kubeconfig is unusable. says: the problem. change: the fix. Neither contains credentials."""
 
     def __init__(self, says: str, change: str) -> None:
         super().__init__(f"{says}: {change}")
@@ -103,5 +103,5 @@ def _within_limits(text: str) -> None:
 
 
 def none(file: object, why: str = "it needs clusters, contexts, current-context, users") -> Unusable:
-    """Return the error for a file that is no kubeconfig."""
+    """Return the error for a file that is not a kubeconfig."""
     return Unusable(f"{file} is not a kubeconfig", f"correct it, or name another file: {why}")

@@ -38,8 +38,8 @@ class Node:
 
     ready: the condition Ready is "True"; reason: that condition as text.
     internal_addresses: in the API's order. roles: the names behind `node-role.kubernetes.io/`, and
-    that of a control plane in `kubernetes.io/role`.
-    pod_cidr: with dual stack, that of IPv4.
+    a control plane role in `kubernetes.io/role`.
+    pod_cidr: the IPv4 range on a dual-stack node.
     taints: as "KEY=VALUE:EFFECT", sorted. schedulable: not cordoned. balanced: not excluded from load balancing.
     """
 
@@ -57,7 +57,7 @@ class Node:
 
     @property
     def ipv4(self) -> tuple[str, ...]:
-        """Its internal IPv4 addresses."""
+        """The node's internal IPv4 addresses."""
         return tuple(each for each in self.internal_addresses if ":" not in each)
 
     def __str__(self) -> str:

@@ -61,7 +61,7 @@ def identity(api: Api) -> str:
     found = api.get(what, "/api/v1/namespaces/kube-system") or {}
     uid = part(found, "metadata").get("uid")
     if not uid:
-        why = "the namespace kube-system has no UID in the answer"
+        why = "the namespace kube-system has no UID in the response"
         raise CannotObserve(what, api.vantage.name, why)
     return str(uid)
 

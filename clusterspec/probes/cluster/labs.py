@@ -1,7 +1,7 @@
-"""Keep the kubeconfig of a lab inside that lab: outside, its addresses are those of the platform that it imitates.
+"""Prevent the use of a lab's kubeconfig outside the lab, where its addresses belong to the real platform.
 
-A lab is known by its cluster's certificate authority, and never by an address or a name, which a real cluster shares.
-The authority is in every copy of the kubeconfig, whatever its user, and in every file that it is merged into.
+A lab is identified by its cluster CA, because a real cluster shares its addresses and names. The CA is in every copy
+of the kubeconfig, for any user, and in every file that it is merged into.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 ORGANIZATION = "clusterspec lab"
-"""In the subject of a lab's authority. Its organizational unit is the name of the lab."""
+"""The organization in the subject of a lab's CA. The organizational unit is the lab's name."""
 _NAME = re.compile(r"[a-z][a-z0-9-]+")
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([^-]+)")
 _HOME = Path("/var/lib/clusterspec")
@@ -50,12 +50,12 @@ class OutsideTheLab(CannotObserve):
 
 @dataclass(frozen=True, slots=True)
 class Guard:
-    """The guard of one context of a kubeconfig. It lets that of any other cluster than a lab pass."""
+    """Restricts a lab's kubeconfig context to the lab network. Other clusters are not restricted."""
 
     access: Kubeconfig
 
     def admit(self, vantage: Vantage) -> None:
-        """Raise OutsideTheLab if it is a lab's, and connections from there would not begin in that lab."""
+        """Raise OutsideTheLab if the context belongs to a lab and the vantage point is outside that lab."""
         lab = _lab_of(self.access)
         if lab and not (_is_inside(vantage, lab) or _is_for_pods(self.access.server)):
             because = (
@@ -73,7 +73,7 @@ def is_local_lab(identity: str) -> bool:
 
 
 def _lab_of(access: Kubeconfig) -> str:
-    """The name of the lab; "" for another cluster. What is malformed is reported when it is used."""
+    """Return the lab's name, or "" for any other cluster. Malformed values are reported later, on use."""
     with contextlib.suppress(OSError, TypeError, ValueError):
         if authority := access.cluster.get("certificate-authority-data"):
             return _issuing_lab(b64decode(authority)) or _unnamed_lab(b64decode(authority))
@@ -87,7 +87,7 @@ def _lab_of(access: Kubeconfig) -> str:
 
 @functools.lru_cache(maxsize=8)
 def _issuing_lab(pem: bytes) -> str:
-    """The lab that has issued all of these certificates: a bundle with another authority may be for a real cluster."""
+    """Return the lab that issued all of these certificates. A bundle with another CA may be for a real cluster."""
     labs = {_named(b64decode(each)) for each in _CERTIFICATE.findall(pem)}
     return labs.pop() if len(labs) == 1 else ""
 
@@ -105,7 +105,7 @@ def _named(der: bytes) -> str:
 
 
 def _unnamed_lab(authority: bytes) -> str:
-    """The authority of a lab that an earlier release has built does not name it, and is known only while it exists."""
+    """Find an existing lab by its CA file. CAs created by earlier releases do not contain the lab's name."""
     files = _HOME.glob("*/pki/shared/ca.crt")
     return next((file.parents[2].name for file in files if file.read_bytes() == authority), "")
 
@@ -134,7 +134,7 @@ def _is_own_network(namespace: Path) -> bool:
 
 
 def _on_its_machine(lab: str) -> bool:
-    """A machine has a /run of its own, and a PID 1 whose environment names the lab."""
+    """Return whether this is a lab machine, which has its own /run and the lab's name in PID 1's environment."""
     try:
         variables = (_FIRST_PROCESS / "environ").read_bytes().split(b"\0")
     except OSError:
@@ -150,7 +150,7 @@ def _in_its_pod(lab: str) -> bool:
 
 
 def _is_for_pods(server: str) -> bool:
-    """Whether it is the name by which a pod reaches its own cluster."""
+    """Return whether a URL is the in-cluster address of the API server."""
     return bool(_IN_CLUSTER.fullmatch(server))
 
 

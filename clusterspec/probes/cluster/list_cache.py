@@ -1,6 +1,7 @@
-"""One list of each kind, from which every further list is answered, so that all readers see the same moment.
+"""Cache one list per kind, so that all readers see the same snapshot of the cluster.
 
-It has the objects with their values, and only in memory. Secrets are never kept, and no list of them is widened.
+Objects are cached unredacted and only in memory. Secrets are never cached, and a request for Secrets is never widened
+to more namespaces.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ class ListCache:
     def __init__(self, namespace: str = "", only: Collection[str] = ()) -> None:
         self._namespace, self._only = namespace, only
         self._lists: dict[str, list[JsonObject] | CannotObserve] = {}
-        self._turns = defaultdict[str, threading.Lock](threading.Lock)
+        self._path_locks = defaultdict[str, threading.Lock](threading.Lock)
         self._lock = threading.Lock()
 
     def answer(
@@ -35,7 +36,7 @@ class ListCache:
     ) -> list[JsonObject] | None:
         """Return copies of the objects that a request selects; None if the server must be asked.
 
-        whole: lists a collection without a selector. Raises CannotObserve as that did, once and for all.
+        whole: lists a collection without a selector. If it raises CannotObserve, the error is cached too.
         """
         asked = COLLECTION.fullmatch(path)
         is_selected = selectors.of_request(query.get("labelSelector", ""), query.get("fieldSelector", ""))
@@ -58,7 +59,7 @@ class ListCache:
 
     def _once(self, path: str, whole: Callable[[str], list[JsonObject]]) -> list[JsonObject] | CannotObserve:
         with self._lock:
-            turn = self._turns[path]
+            turn = self._path_locks[path]
         with turn:
             if path not in self._lists:
                 try:

@@ -1,6 +1,6 @@
 """All objects of a cluster with a digest of their specification, to detect changes.
 
-Left out is what changes by itself: status, leases, events, endpoints, the Jobs of CronJobs and their pods, and computed
+Volatile data is excluded: status, leases, events, endpoints, the Jobs of CronJobs and their pods, and computed
 objects such as metrics. Secrets are read, and only their digests are kept.
 """
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 _RESTLESS = frozenset({"events", "leases", "endpoints", "endpointslices", "componentstatuses", "bindings"})
 _COMPUTED = "events.k8s.io"
 AT_ONCE = 8
-"""The number of requests at the same time, so that a look at every kind is no load for the API server."""
+"""The maximum number of concurrent requests, so that listing every kind does not overload the API server."""
 _OWN_TIME = ("resourceVersion", "managedFields", "generation")
 _GITOPS = ("argocd.argoproj.io", "fluxcd.io")
 """Domains of the labels by which GitOps tools mark their objects."""
@@ -57,12 +57,12 @@ class Object:
 
     @property
     def gitops(self) -> tuple[str, ...]:
-        """The labels and annotations of GitOps tools on it."""
+        """The object's labels and annotations that belong to GitOps tools."""
         return tuple(label for label in self.labels if label.partition("/")[0].endswith(_GITOPS))
 
     @property
     def key(self) -> str:
-        """Its name, which a replacement keeps."""
+        """The kind, namespace and name, which stay the same when the object is recreated."""
         return f"{self.kind} {self.namespace}/{self.name}" if self.namespace else f"{self.kind} {self.name}"
 
     def __str__(self) -> str:

@@ -1,4 +1,4 @@
-"""The login pages of identity providers, by the kinds of the inventory's ``[identity]``."""
+"""Login page drivers for each kind of identity provider in the inventory's ``[identity]`` section."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class Provider(Protocol):
-    """The pages of one kind of provider. Each ends in bounded time; a page that breaks raises playwright's Error."""
+    """A driver for one provider's pages. Every call has a timeout, and a broken page raises Playwright's Error."""
 
     def sign_in(self, page: Page, username: str, password: str) -> SignedIn | Refused | Stuck:
         """Sign in, until the provider redirects back to the application or refuses."""

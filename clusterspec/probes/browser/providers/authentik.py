@@ -106,10 +106,10 @@ def asks(page: Page) -> bool:
 
 
 def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
-    """See `Provider.sign_out`: by the default invalidation flow, whose stage ends the session without asking.
+    """See `Provider.sign_out`. Uses the default invalidation flow, which needs no confirmation.
 
-    The issuer's own address for it (…/end-session/) ends only the application's part of the session, and with a
-    second visit nothing at all.
+    The issuer's …/end-session/ endpoint only ends the application's part of the session, and does nothing on a second
+    visit.
     """
     del client_id, back
     base = issuer.partition("/application/")[0]

@@ -32,8 +32,8 @@ def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | St
     provider = host_of(page.url)
     if page.locator(_PASSWORD).count() == 0:
         return _judged(page)
-    # Again if the form is shown anew, empty and without an error: Vault's interface may open its window twice, the
-    # second time while the form is being filled.
+    # Retry if the form reappears empty and without an error. The Vault UI may open its popup a second time while the
+    # form is being filled.
     for _ in range(_TRIES):
         try:
             _submit(page, username, password)
@@ -55,16 +55,16 @@ def _submit(page: Page, username: str, password: str) -> None:
         page.locator("#username").fill(username)
         page.locator(_PASSWORD).fill(password)
     with page.expect_navigation(wait_until="domcontentloaded"):
-        # Not by the button: a window that another window opened may be drawn too seldom for a click.
+        # Press Enter, because a popup may be rendered too rarely for a click to succeed.
         page.locator(_PASSWORD).press("Enter", no_wait_after=True)
 
 
 def _judged(page: Page) -> Refused | Stuck:
-    """Return what a page of Keycloak's means that is no login form."""
+    """Return the error that a Keycloak page shows, or `Stuck` if it shows none."""
     said = [text.strip() for text in page.locator(_COMPLAINTS).all_inner_texts() if text.strip()]
     if said:
         return Refused("the identity provider", " ".join(dict.fromkeys(said)))
-    return Stuck(place(page.url), page.title(), "Keycloak shows neither its form nor a reason")
+    return Stuck(place(page.url), page.title(), "Keycloak shows neither a login form nor an error message")
 
 
 def asks(page: Page) -> bool:
