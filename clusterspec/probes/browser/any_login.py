@@ -33,9 +33,9 @@ PATIENCE_SECONDS = 5.0
 """Seconds to wait for an idle page with no pending requests to change."""
 _ARRIVAL_SHARE = 0.2
 """Fraction of PATIENCE_SECONDS that the final page must stay open, since a script may redirect to the login."""
-_MOST_MOVES = 12
+_MAX_ACTIONS = 12
 _ACTION_MILLISECONDS = 15_000
-_LONGEST_WORDS = 300
+_MAX_EXCERPT_LENGTH = 300
 
 
 @dataclass(slots=True)
@@ -101,52 +101,56 @@ class _Login:
     @property
     def is_accepted(self) -> bool:
         """Whether the provider redirected the browser without an error after the password was submitted."""
-        later = self._window.visited[self._visits_before_password :] if self.sent_password else []
-        leaving = (
-            url for url in later if host_of(url) != self._account.provider or place(url) == self._callback
+        later_urls = self._window.visited[self._visits_before_password :] if self.sent_password else []
+        redirect_urls = (
+            url
+            for url in later_urls
+            if host_of(url) != self._account.provider or place(url) == self._callback
         )
-        first = next(leaving, "")
-        return bool(first) and "error" not in parse_qs(urlsplit(first).query)
+        first_redirect = next(redirect_urls, "")
+        return bool(first_redirect) and "error" not in parse_qs(urlsplit(first_redirect).query)
 
     def run(self) -> Outcome:
         self._window.page.goto(self._url, wait_until="domcontentloaded")
-        for _ in range(_MOST_MOVES):
-            if outcome := self._next():
+        for _ in range(_MAX_ACTIONS):
+            if outcome := self._advance():
                 return outcome
-        return Stuck(place(self._window.page.url), "", f"the login did not finish within {_MOST_MOVES} pages")
+        return Stuck(
+            place(self._window.page.url), "", f"the login did not finish within {_MAX_ACTIONS} pages"
+        )
 
-    def _next(self) -> Outcome | None:
+    def _advance(self) -> Outcome | None:
         """Poll the page until the login has an outcome, or return None after performing an action."""
-        window, last = self._window, None
-        began = changed = idle = time.monotonic()
+        window, previous_screen = self._window, None
+        started_at = changed_at = idle_since = time.monotonic()
         deadline = deadlines.Deadline(SECONDS)
-        while (now := time.monotonic()) < began + deadline.limit:
+        while (now := time.monotonic()) < started_at + deadline.limit:
             screen = window.look()
             # Reading a busy page blocks, and that delay must not count as idle time.
-            seen = time.monotonic()
-            if screen is None or screen != last or window.is_changing:
-                last, changed, idle = screen, seen, seen
+            read_at = time.monotonic()
+            if screen is None or screen != previous_screen or window.is_changing:
+                previous_screen, changed_at, idle_since = screen, read_at, read_at
                 # Some websites never become idle, which is not an error.
-                if screen is None or not self._is_back(screen) or now < began + 2 * self._patience:
+                if screen is None or not self._is_back(screen) or now < started_at + 2 * self._patience:
                     continue
-                changed = began
+                changed_at = started_at
             if window.is_loading or not screen.lines:
-                idle = seen
-            if self._moved(screen):
+                idle_since = read_at
+            if self._try_action(screen):
                 return None
             if self._is_back(screen) and not self._is_at_callback(screen):
                 # A script may render the signed-out page until it has loaded the session.
                 is_clear = screen.lines and not (
                     window.is_loading or forms.asks_for_login(screen, self._offered)
                 )
-                if now - changed >= self._patience * (_ARRIVAL_SHARE if is_clear else 2):
-                    return self._at_website(screen)
-            elif now - idle >= deadlines.scale_timeout(self._patience) or (
+                if now - changed_at >= self._patience * (_ARRIVAL_SHARE if is_clear else 2):
+                    return self._check_landing_page(screen)
+            elif now - idle_since >= deadlines.scale_timeout(self._patience) or (
                 window.failure and not window.is_loading
             ):
-                return self._ended(screen)
+                return self._explain_stop(screen)
         deadline.record_expiry()
-        return self._ended(last or Screen(window.page.url))
+        return self._explain_stop(previous_screen or Screen(window.page.url))
 
     @property
     def _callback(self) -> str:
@@ -172,7 +176,7 @@ class _Login:
         is_root = urlsplit(self._callback).path in {"", "/"}
         return has_answer and not is_root and self._window.status < HTTPStatus.BAD_REQUEST
 
-    def _moved(self, screen: Screen) -> bool:
+    def _try_action(self, screen: Screen) -> bool:
         """Perform the action that the page requires, and return whether there was one."""
         if self._window.status >= HTTPStatus.INTERNAL_SERVER_ERROR or self._is_back(screen):
             return False
@@ -180,7 +184,7 @@ class _Login:
             is_foreign = bool(self._callback) and screen.host != host_of(self._url)
             offer = None if self.sent_password or is_foreign else forms.login_offer(screen, self._offered)
             self._offered += [forms.key_of(offer)] if offer else []
-            return self._clicked(offer)
+            return self._try_click(offer)
         fields = forms.fields_of(screen)
         if self.is_accepted and (fields.name or fields.password) and not self._repeated:
             # The website has a login of its own behind the proxy's, and the provider keeps no session.
@@ -188,15 +192,20 @@ class _Login:
         if self.sent_password:
             choice = None if fields.password else forms.way_to_website(screen, self._pressed)
         elif screen.fields:
-            return self._typed(screen, fields)
+            return self._try_credentials(screen, fields)
         else:
             choice = forms.way_to_password(screen, self._pressed)
         self._pressed |= {forms.key_of(choice)} if choice else set()
-        return self._clicked(choice)
+        return self._try_click(choice)
 
-    def _typed(self, screen: Screen, fields: forms.Fields) -> bool:
-        last = fields.password or (None if self._sent_name else fields.name)
-        if last is None or fields.further or fields.new_password or not screen.url.startswith("https://"):
+    def _try_credentials(self, screen: Screen, fields: forms.Fields) -> bool:
+        last_field = fields.password or (None if self._sent_name else fields.name)
+        if (
+            last_field is None
+            or fields.further
+            or fields.new_password
+            or not screen.url.startswith("https://")
+        ):
             return False
         try:
             if fields.name and not (self._sent_name and fields.name.filled):
@@ -208,7 +217,7 @@ class _Login:
         self._sent_name, self.sent_password = True, fields.password is not None
         self._lines_before, self._visits_before_password = screen.lines, len(self._window.visited)
         self._pressed.clear()
-        self._send(screen, last)
+        self._submit_form(screen, last_field)
         return True
 
     def _fill(self, control: Control, text: str) -> None:
@@ -217,75 +226,85 @@ class _Login:
         # Some forms enable their button only after a key.
         element.press("End", timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS))
 
-    def _send(self, screen: Screen, last: Control) -> None:
+    def _submit_form(self, screen: Screen, last_field: Control) -> None:
         """Submit the form by either a click or Enter. Doing both could count as two login attempts."""
-        typed_in = self._window.element(last)
-        now = self._window.look()
-        button = forms.submit_button(now, last) if now and now.url == screen.url else None
-        if not self._clicked(button):
+        input_element = self._window.element(last_field)
+        current_screen = self._window.look()
+        button = (
+            forms.submit_button(current_screen, last_field)
+            if current_screen and current_screen.url == screen.url
+            else None
+        )
+        if not self._try_click(button):
             with suppress(BrowserError):  # the next poll shows the result
-                typed_in.press(
+                input_element.press(
                     "Enter", timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS), no_wait_after=True
                 )
 
-    def _clicked(self, button: Control | None) -> bool:
+    def _try_click(self, button: Control | None) -> bool:
         if button is not None:
             # Click with JavaScript, because a cookie banner may cover the button.
             with suppress(BrowserError):  # the next poll shows the result
                 self._window.element(button).evaluate("button => button.click()")
         return button is not None
 
-    def _at_website(self, screen: Screen) -> Outcome | None:
+    def _check_landing_page(self, screen: Screen) -> Outcome | None:
         """Evaluate the page that the provider redirected to. Return None after reopening the start URL."""
         status = self._window.status
         if status >= HTTPStatus.BAD_REQUEST:
-            return Refused(screen.host, f"HTTP {status} at {place(screen.url)}: {_words(screen.lines)}")
+            return Refused(
+                screen.host, f"HTTP {status} at {place(screen.url)}: {_format_excerpt(screen.lines)}"
+            )
         if forms.asks_for_login(screen, self._offered) and self._is_public(place(screen.url)):
-            return Refused(screen.host, f"{place(screen.url)} asks for a login again: {_words(screen.lines)}")
+            return Refused(
+                screen.host, f"{place(screen.url)} asks for a login again: {_format_excerpt(screen.lines)}"
+            )
         if self._offered and not self._reopened and place(screen.url) != place(self._url):
             self._reopened = True
             self._window.page.goto(self._url, wait_until="domcontentloaded")
             return None
         return Arrived(place(screen.url), screen.title)
 
-    def _ended(self, screen: Screen) -> Outcome:
+    def _explain_stop(self, screen: Screen) -> Outcome:
         """Explain why the login cannot continue from an idle page."""
         status, provider = self._window.status, self._account.provider
         if self._window.failure:
             return Stuck(place(self._window.visited[-1]), "", self._window.failure)
         if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            why = f"HTTP {status}: {_words(screen.lines)}"
+            reason = f"HTTP {status}: {_format_excerpt(screen.lines)}"
         elif self._is_at_provider(screen) and self.is_accepted:
-            why = f"the password is accepted, and {host_of(self._url)} sends the browser to the login again"
+            reason = (
+                f"the password is accepted, and {host_of(self._url)} sends the browser to the login again"
+            )
         elif self._is_at_provider(screen):
-            return self._ended_at_provider(screen)
+            return self._explain_stop_at_provider(screen)
         elif self._is_back(screen):
-            why = f"the website stays on its callback page: {_words(screen.lines)}"
+            reason = f"the website stays on its callback page: {_format_excerpt(screen.lines)}"
         elif self.sent_password:
-            why = f"the login does not lead back to {host_of(self._url)}"
+            reason = f"the login does not lead back to {host_of(self._url)}"
         elif screen.host == host_of(self._url):
-            why = f"it offers no login at {provider} (HTTP {status})"
+            reason = f"it offers no login at {provider} (HTTP {status})"
         else:
-            why = f"the login continues at {screen.host}, but the password is only entered at {provider}"
-        return Stuck(place(screen.url), screen.title, why)
+            reason = f"the login continues at {screen.host}, but the password is only entered at {provider}"
+        return Stuck(place(screen.url), screen.title, reason)
 
-    def _ended_at_provider(self, screen: Screen) -> Outcome:
+    def _explain_stop_at_provider(self, screen: Screen) -> Outcome:
         fields, url = forms.fields_of(screen), place(screen.url)
-        said = _words(tuple(line for line in screen.lines if line not in self._lines_before))
+        new_text = _format_excerpt(tuple(line for line in screen.lines if line not in self._lines_before))
         if not screen.url.startswith("https://"):
             return Stuck(url, screen.title, "the page has no TLS, so no password is typed")
         if fields.password and self.sent_password and not fields.new_password:
-            return Refused(THE_PROVIDER, said or "it asks for the password again")
+            return Refused(THE_PROVIDER, new_text or "it asks for the password again")
         if wants := forms.beyond_a_password(screen, after_password=self.sent_password):
             return NeedsPerson(url, wants, self.sent_password)
         if self._sent_name:
-            return Refused(THE_PROVIDER, said or "it asks for the name again")
+            return Refused(THE_PROVIDER, new_text or "it asks for the name again")
         return Stuck(
             url,
             screen.title,
-            f"the provider shows no form for a password (HTTP {self._window.status}): {said}",
+            f"the provider shows no form for a password (HTTP {self._window.status}): {new_text}",
         )
 
 
-def _words(lines: tuple[str, ...]) -> str:
-    return " ".join(lines)[:_LONGEST_WORDS]
+def _format_excerpt(lines: tuple[str, ...]) -> str:
+    return " ".join(lines)[:_MAX_EXCERPT_LENGTH]

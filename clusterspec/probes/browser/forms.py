@@ -17,27 +17,27 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Control, Screen
 
 
-def _words(pattern: str) -> re.Pattern[str]:
+def _compile_words(pattern: str) -> re.Pattern[str]:
     return re.compile(rf"(?<![a-z])(?:{pattern})(?![a-z])", re.IGNORECASE)
 
 
-_NAME = _words(r"user\w*|login\w*|e-?mail|account|identifier|uid\w*")
-_CODE = _words(r"one-time-code|t?otp|2fa|mfa|code|passcode|token|numeric")
-_PASSKEY = _words(r"passkeys?|security keys?|webauthn|fido2?")
-_SECOND_FACTOR = _words(
+_NAME = _compile_words(r"user\w*|login\w*|e-?mail|account|identifier|uid\w*")
+_CODE = _compile_words(r"one-time-code|t?otp|2fa|mfa|code|passcode|token|numeric")
+_PASSKEY = _compile_words(r"passkeys?|security keys?|webauthn|fido2?")
+_SECOND_FACTOR = _compile_words(
     r"(?:two|2|second|multi)[ -](?:factor|step)|2fa|mfa|t?otp|one-time (?:password|code)|authenticator"
 )
-_BY_PASSWORD = _words(r"password|e-?mail|username|ldap|local")
-_LATER = _words(r"skip|not now|later")
-_ONWARD = _words(
+_BY_PASSWORD = _compile_words(r"password|e-?mail|username|ldap|local")
+_SKIP_LABELS = _compile_words(r"skip|not now|later")
+_CONTINUE_LABELS = _compile_words(
     r"accept|allow|approve|authori[sz]e|grant|agree|confirm|proceed|continue|next|yes|ok|submit|(?:sign|log) ?in"
 )
-_NEVER = _words(
+_UNSAFE_LABELS = _compile_words(
     r"cancel|deny|decline|reject|no|don.?t|do not|back|return|again|forgot\w*|reset|recover\w*|change|delete|remove"
     r"|register|create|sign ?up|(?:sign|log) ?out|show|hide|toggle|another|different"
 )
 """Labels of buttons that abandon the login or modify the account."""
-_LONGEST_LABEL = 60
+_MAX_LABEL_LENGTH = 60
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,12 +53,12 @@ class Fields:
 
 def fields_of(screen: Screen) -> Fields:
     """Classify the input fields of a page."""
-    secret = [control for control in screen.fields if control.type == "password"]
+    masked_fields = [control for control in screen.fields if control.type == "password"]
     codes = [control for control in screen.fields if _is_code(control)]
-    passwords = [control for control in secret if control not in codes]
+    passwords = [control for control in masked_fields if control not in codes]
     password = passwords[0] if passwords else None
-    texts = [control for control in screen.fields if control not in secret and control not in codes]
-    name = _name_among(texts, password)
+    texts = [control for control in screen.fields if control not in masked_fields and control not in codes]
+    name = _find_username_field(texts, password)
     others = (control for control in screen.fields if control not in (name, *passwords))
     further = tuple(control for control in others if control.required and not control.filled)
     # Some login forms say "new-password" only to keep a browser from filling them.
@@ -70,23 +70,25 @@ def submit_button(screen: Screen, last: Control) -> Control | None:
     """Return the submit button, or None if pressing Enter in the last field submits the form."""
     if last.submits:
         return None
-    after = [
-        button for button in _harmless(screen) if button.index > last.index and not _is_other_way(button)
+    following_buttons = [
+        button
+        for button in _list_safe_buttons(screen)
+        if button.index > last.index and not _is_other_login_method(button)
     ]
-    return next((button for button in after if _ONWARD.search(button.label)), None)
+    return next((button for button in following_buttons if _CONTINUE_LABELS.search(button.label)), None)
 
 
 def login_offer(screen: Screen, pressed: Collection[str]) -> Control | None:
     """Return a website's login button, preferring SSO. pressed: the keys of buttons to skip."""
     has_password = fields_of(screen).password is not None
-    least = offers.SINGLE_SIGN_ON if has_password else offers.ANY_LOGIN
+    min_rank = offers.SINGLE_SIGN_ON if has_password else offers.ANY_LOGIN
     ranked = [
         (offers.rank(button.label, button.url), button)
         for button in screen.buttons
         if key_of(button) not in pressed
     ]
     best = max(ranked, key=lambda entry: entry[0], default=None)
-    return best[1] if best and best[0] >= least else None
+    return best[1] if best and best[0] >= min_rank else None
 
 
 def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
@@ -100,21 +102,23 @@ def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
 
 def way_to_password(screen: Screen, pressed: Collection[str]) -> Control | None:
     """Return the button that selects password login on a page without fields."""
-    buttons = [button for button in _harmless(screen) if key_of(button) not in pressed]
-    plain = [button for button in buttons if not _is_other_way(button)]
-    named = [button for button in plain if _BY_PASSWORD.search(button.label)]
-    return next(iter(named), None) or _onward(plain, buttons)
+    buttons = [button for button in _list_safe_buttons(screen) if key_of(button) not in pressed]
+    plain = [button for button in buttons if not _is_other_login_method(button)]
+    password_buttons = [button for button in plain if _BY_PASSWORD.search(button.label)]
+    return next(iter(password_buttons), None) or _find_continue_button(plain, buttons)
 
 
 def way_to_website(screen: Screen, pressed: Collection[str]) -> Control | None:
     """Return the button that skips a prompt or grants consent after the password was submitted."""
     buttons = [button for button in screen.buttons if key_of(button) not in pressed]
-    if later := next((button for button in buttons if _LATER.search(button.label)), None):
-        return later
-    if screen.fields or _further_factor(screen):
+    if skip_button := next((button for button in buttons if _SKIP_LABELS.search(button.label)), None):
+        return skip_button
+    if screen.fields or _detect_second_factor(screen):
         return None
-    harmless = [button for button in _harmless(screen) if button in buttons]
-    return _onward([button for button in harmless if not button.url], buttons) or _onward(harmless, [])
+    harmless = [button for button in _list_safe_buttons(screen) if button in buttons]
+    return _find_continue_button(
+        [button for button in harmless if not button.url], buttons
+    ) or _find_continue_button(harmless, [])
 
 
 def beyond_a_password(screen: Screen, *, after_password: bool) -> str:
@@ -129,10 +133,10 @@ def beyond_a_password(screen: Screen, *, after_password: bool) -> str:
         labels = ", ".join(repr(control.label or control.hints) for control in unknown)
         # A provider that starts again after a wrong password asks for the name.
         return "" if screen.fields == [fields.name] else f"more than a name and a password ({labels})"
-    return "" if fields.name and not fields.code else _further_factor(screen)
+    return "" if fields.name and not fields.code else _detect_second_factor(screen)
 
 
-def _further_factor(screen: Screen) -> str:
+def _detect_second_factor(screen: Screen) -> str:
     text = " ".join(screen.lines)
     if screen.passkey:
         return "a passkey"
@@ -147,13 +151,13 @@ def key_of(button: Control) -> str:
 
 
 def _is_code(control: Control) -> bool:
-    said = f"{control.hints} {control.label}"
+    description = f"{control.hints} {control.label}"
     if control.type == "password":
         return "one-time-code" in control.hints
-    return bool(_CODE.search(said)) and not _NAME.search(control.hints)
+    return bool(_CODE.search(description)) and not _NAME.search(control.hints)
 
 
-def _name_among(texts: Sequence[Control], password: Control | None) -> Control | None:
+def _find_username_field(texts: Sequence[Control], password: Control | None) -> Control | None:
     """Return the field labelled as a username, else the field before the password, else the only field."""
     for control in texts:
         if control.type == "email" or _NAME.search(f"{control.hints} {control.label}"):
@@ -163,20 +167,22 @@ def _name_among(texts: Sequence[Control], password: Control | None) -> Control |
     return next((control for control in reversed(texts) if control.index < password.index), None)
 
 
-def _harmless(screen: Screen) -> list[Control]:
+def _list_safe_buttons(screen: Screen) -> list[Control]:
     return [
         button
         for button in screen.buttons
-        if len(button.label) <= _LONGEST_LABEL and not _NEVER.search(button.label)
+        if len(button.label) <= _MAX_LABEL_LENGTH and not _UNSAFE_LABELS.search(button.label)
     ]
 
 
-def _is_other_way(button: Control) -> bool:
+def _is_other_login_method(button: Control) -> bool:
     return bool(_PASSKEY.search(button.label) or _SECOND_FACTOR.search(button.label))
 
 
-def _onward(candidates: Sequence[Control], buttons: Sequence[Control]) -> Control | None:
+def _find_continue_button(candidates: Sequence[Control], buttons: Sequence[Control]) -> Control | None:
     """Return the first candidate with a label such as "Continue", or else the page's only submit button."""
-    sending = [button for button in buttons if button.submits]
-    only = [button for button in sending if len(sending) == 1 and button in candidates]
-    return next(iter([button for button in candidates if _ONWARD.search(button.label)] or only), None)
+    submit_buttons = [button for button in buttons if button.submits]
+    sole_submit = [button for button in submit_buttons if len(submit_buttons) == 1 and button in candidates]
+    return next(
+        iter([button for button in candidates if _CONTINUE_LABELS.search(button.label)] or sole_submit), None
+    )

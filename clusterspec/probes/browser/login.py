@@ -45,7 +45,7 @@ def sign_in(
 
     Raises CannotObserve as `Vantage.dial`.
     """
-    began = time.monotonic()
+    started_at = time.monotonic()
     try:
         signed_in = _authenticate(visitor, application, provider, site, username, password)
         if not isinstance(signed_in, SignedIn):
@@ -53,13 +53,13 @@ def sign_in(
         user = application.landed(visitor.page, site)
         if isinstance(user, Refused | Stuck):
             return user
-        seconds = time.monotonic() - began
+        seconds = time.monotonic() - started_at
         administrator = application.is_administrator(visitor.page, site)
     except BrowserError as error:
-        return _broken(visitor, error)
-    foreign = visitor.look()
-    if isinstance(foreign, NetworkFailure) or isinstance(administrator, Stuck):
-        return foreign if isinstance(foreign, NetworkFailure) else cast("Stuck", administrator)
+        return _classify_browser_error(visitor, error)
+    visit = visitor.look()
+    if isinstance(visit, NetworkFailure) or isinstance(administrator, Stuck):
+        return visit if isinstance(visit, NetworkFailure) else cast("Stuck", administrator)
     return Landed(user.username, user.email, administrator, signed_in.asked, seconds)
 
 
@@ -81,38 +81,54 @@ def sign_out(
     The old cookies or token are sent again afterwards: a window that deletes them does not end a session.
     """
     try:
-        before = application.signed_in(visitor.page, site)
-        held = application.held(visitor.page, site)
-        if isinstance(before, Stuck) or not (before and held):
-            return before if isinstance(before, Stuck) else halted(visitor.page, "there is no session to end")
+        was_signed_in = application.signed_in(visitor.page, site)
+        old_session = application.held(visitor.page, site)
+        if isinstance(was_signed_in, Stuck) or not (was_signed_in and old_session):
+            return (
+                was_signed_in
+                if isinstance(was_signed_in, Stuck)
+                else halted(visitor.page, "there is no session to end")
+            )
         application.sign_out(visitor.page, site)
         provider.sign_out(visitor.page, issuer, client_id, f"{site.url}/")
-        known = application.signed_in(visitor.page, site)
-        good = application.accepts(visitor.page, site, held)
-        asked = known is not True and _asked(visitor, application, provider, site)
+        has_session = application.signed_in(visitor.page, site)
+        accepts_old_session = application.accepts(visitor.page, site, old_session)
+        prompts_for_password = has_session is not True and _is_password_requested(
+            visitor, application, provider, site
+        )
     except BrowserError as error:
-        return _broken(visitor, error)
-    if isinstance(known, Stuck) or isinstance(good, Stuck) or isinstance(asked, Stuck):
-        return next(each for each in (known, good, asked) if isinstance(each, Stuck))
-    return SignedOut(known, good, asked)
+        return _classify_browser_error(visitor, error)
+    if (
+        isinstance(has_session, Stuck)
+        or isinstance(accepts_old_session, Stuck)
+        or isinstance(prompts_for_password, Stuck)
+    ):
+        return next(
+            outcome
+            for outcome in (has_session, accepts_old_session, prompts_for_password)
+            if isinstance(outcome, Stuck)
+        )
+    return SignedOut(has_session, accepts_old_session, prompts_for_password)
 
 
-def _asked(visitor: Visitor, application: Pages, provider: Provider, site: Site) -> bool | Stuck:
+def _is_password_requested(
+    visitor: Visitor, application: Pages, provider: Provider, site: Site
+) -> bool | Stuck:
     """Start another login; return whether the identity provider asks for the password."""
     window = application.begin(visitor.page, site)
     if isinstance(window, Stuck):
         return window
-    asked = provider.asks(window)
+    prompts_for_password = provider.asks(window)
     if window is not visitor.page:
         window.close()
-    return asked
+    return prompts_for_password
 
 
-def _broken(visitor: Visitor, error: BrowserError) -> Stuck | NetworkFailure:
+def _classify_browser_error(visitor: Visitor, error: BrowserError) -> Stuck | NetworkFailure:
     if isinstance(error, BrowserTimedOut):
         deadlines.record_expiry(SECONDS)
-        because = error.message.splitlines()[0]
-        shown = [one for one in visitor.context.pages if not one.is_closed()]
-        last = shown[-1] if shown else visitor.page
-        return Stuck(place(last.url), last.title() if shown else "", because)
+        reason = error.message.splitlines()[0]
+        open_pages = [page for page in visitor.context.pages if not page.is_closed()]
+        last_page = open_pages[-1] if open_pages else visitor.page
+        return Stuck(place(last_page.url), last_page.title() if open_pages else "", reason)
     return visitor.failure(error)

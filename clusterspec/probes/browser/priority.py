@@ -25,13 +25,13 @@ NICE = -7
 @contextmanager
 def raised() -> Generator[None]:
     """Let the programs that this thread starts inside the block inherit `NICE`."""
-    before = os.getpriority(os.PRIO_PROCESS, 0)
+    previous_priority = os.getpriority(os.PRIO_PROCESS, 0)
     with suppress(PermissionError):
         os.setpriority(os.PRIO_PROCESS, 0, NICE)
     try:
         yield
     finally:
-        os.setpriority(os.PRIO_PROCESS, 0, before)
+        os.setpriority(os.PRIO_PROCESS, 0, previous_priority)
 
 
 def raise_session(chromium: Browser) -> None:

@@ -29,7 +29,7 @@ _NOTE_PASSKEYS = """(() => {
         };
     }
 })()"""
-_READ = """() => {
+_READ_PAGE_SCRIPT = """() => {
     const children = node => node.shadowRoot?.childNodes
         ?? (node.assignedNodes?.({flatten: true}).length ? node.assignedNodes({flatten: true}) : node.childNodes);
     const shown = element => {
@@ -72,7 +72,7 @@ _READ = """() => {
     const facts = {url: location.href, title: document.title, lines, controls, passkey: !!window.clusterspecPasskey};
     return {facts, elements: found.map(control => control.node)};
 }"""
-_LOOK_MILLISECONDS = 150
+_POLL_MILLISECONDS = 150
 _LONGEST_REQUEST_SECONDS = 20.0
 """A script request that takes longer than this is treated as a stream and is not awaited."""
 
@@ -133,10 +133,10 @@ class Window:
         self._read: JSHandle | None = None
         context = visitor.context
         context.add_init_script(_NOTE_PASSKEYS)
-        context.on("request", self._started)
-        context.on("response", self._answered)
-        context.on("requestfinished", self._finished)
-        context.on("requestfailed", self._failed)
+        context.on("request", self._on_request)
+        context.on("response", self._on_response)
+        context.on("requestfinished", self._on_request_finished)
+        context.on("requestfailed", self._on_request_failed)
 
     @property
     def page(self) -> Page:
@@ -148,21 +148,21 @@ class Window:
     @property
     def is_loading(self) -> bool:
         """Whether a page, a script or a script's request is still loading."""
-        return bool(self._awaited())
+        return bool(self._list_pending_requests())
 
     @property
     def is_changing(self) -> bool:
         """Like `is_loading`, but ignores GET requests from scripts, which many pages send continuously."""
         return any(
             request.resource_type in {"document", "script"} or request.method != "GET"
-            for request in self._awaited()
+            for request in self._list_pending_requests()
         )
 
     def look(self) -> Screen | None:
         """Wait briefly and return a snapshot of the page, or None during a navigation."""
         try:
-            self.page.wait_for_timeout(_LOOK_MILLISECONDS)
-            self._read = self.page.evaluate_handle(_READ)
+            self.page.wait_for_timeout(_POLL_MILLISECONDS)
+            self._read = self.page.evaluate_handle(_READ_PAGE_SCRIPT)
             facts = cast("dict[str, Any]", self._read.evaluate("read => read.facts"))
         except BrowserError:
             if self.visitor.page.is_closed():
@@ -179,11 +179,15 @@ class Window:
         read = cast("JSHandle", self._read)
         return cast("ElementHandle", read.evaluate_handle("(read, at) => read.elements[at]", control.index))
 
-    def _awaited(self) -> list[Request]:
+    def _list_pending_requests(self) -> list[Request]:
         oldest = time.monotonic() - _LONGEST_REQUEST_SECONDS
-        return [request for request, began in self._pending.items() if began > oldest or _is_page(request)]
+        return [
+            request
+            for request, started_at in self._pending.items()
+            if started_at > oldest or _is_page(request)
+        ]
 
-    def _started(self, request: Request) -> None:
+    def _on_request(self, request: Request) -> None:
         if _is_page(request):
             self.visited.append(request.url)
             # The requests of a page that is left may never end.
@@ -191,15 +195,15 @@ class Window:
         if _is_page(request) or request.resource_type in {"script", "xhr", "fetch"}:
             self._pending[request] = time.monotonic()
 
-    def _answered(self, response: Response) -> None:
+    def _on_response(self, response: Response) -> None:
         if _is_page(response.request):
             self.status, self.failure = response.status, ""
 
-    def _finished(self, request: Request) -> None:
+    def _on_request_finished(self, request: Request) -> None:
         self._pending.pop(request, None)
 
-    def _failed(self, request: Request) -> None:
-        self._finished(request)
+    def _on_request_failed(self, request: Request) -> None:
+        self._on_request_finished(request)
         if _is_page(request) and "ERR_ABORTED" not in (request.failure or ""):
             self.failure = f"{place(request.url)} does not load: {request.failure}"
 

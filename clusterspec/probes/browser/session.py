@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 SECONDS = 60.0
 """How long a page may take to load, and an element to appear. Vault's took over 20 s while a lab started pods."""
-_STARTS = 90.0
+_LAUNCH_SECONDS = 90.0
 """How long Chromium itself may take to start: several may do so at once, each for the first time."""
 FLAGS = (
     "--no-sandbox",  # required when running as root
@@ -55,15 +55,15 @@ FLAGS = (
     "--proxy-bypass-list=<-loopback>",
     f"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE {LOOPBACK}",
 )
-_NOWHERE = f"socks5://{LOOPBACK}:9"
+_DISCARD_PROXY = f"socks5://{LOOPBACK}:9"
 """The proxy of windows without a vantage point: the discard port, where nothing listens."""
-_TEXT = 4000
-_LONG = 24
+_MAX_TEXT_LENGTH = 4000
+_MIN_SECRET_LENGTH = 24
 _TOKEN = re.compile(r'"token":"([^"]{8,})"|^((?:syt|mat)_\w{20,})')
 """The tokens that Vault's interface and our Matrix client store."""
-_CONSOLE = 100
+_MAX_CONSOLE_LINES = 100
 _NET_ERROR = re.compile(r"net::(ERR_[A-Z0-9_]+)")
-_VIEW = {"width": 1200, "height": 900}
+_VIEWPORT = {"width": 1200, "height": 900}
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,24 +97,30 @@ class Visitor:
         if deadlines.is_compensating():
             # Playwright fixes an action's timeout when the action begins, so follow the load from request to request.
             context.on("request", lambda _request: self._scale_timeout())
-        context.on("console", self._listen)
+        context.on("console", self._on_console_message)
         self.page: Page = context.new_page()
 
     def open(self, url: str) -> Visit | NetworkFailure:
         """Open a URL and return the page; redirects are followed."""
         try:
-            answer = self.page.goto(url, wait_until="domcontentloaded")
+            response = self.page.goto(url, wait_until="domcontentloaded")
         except BrowserError as error:
             return self.failure(error)
-        return self.look(answer.status if answer else None)
+        return self.look(response.status if response else None)
 
     def look(self, status: int | None = None) -> Visit | NetworkFailure:
         """Return the current page, or the failure if its certificate is not trusted."""
-        where = urlsplit(self.page.url)
-        if where.scheme == "https" and where.hostname and (foreign := self._foreign(where.hostname)):
-            return foreign
+        url_parts = urlsplit(self.page.url)
+        if (
+            url_parts.scheme == "https"
+            and url_parts.hostname
+            and (tls_failure := self._verify_certificate(url_parts.hostname))
+        ):
+            return tls_failure
         try:
-            text = self.page.locator("body").inner_text(timeout=deadlines.scale_timeout(1000))[:_TEXT]
+            text = self.page.locator("body").inner_text(timeout=deadlines.scale_timeout(1000))[
+                :_MAX_TEXT_LENGTH
+            ]
             title = self.page.title()
         except BrowserError:
             text = title = ""
@@ -122,17 +128,17 @@ class Visitor:
 
     def distrusts(self, url: str) -> NetworkFailure | None:
         """Return why no secret may be entered at this URL; None if it may."""
-        where = urlsplit(url)
-        if where.scheme != "https":
+        url_parts = urlsplit(url)
+        if url_parts.scheme != "https":
             return Untrusted(f"{place(url)} has none")
-        return self._foreign(where.hostname or "")
+        return self._verify_certificate(url_parts.hostname or "")
 
     def failure(self, error: BrowserError) -> NetworkFailure:
         """Return the network failure behind a browser's error."""
         if isinstance(error, BrowserTimedOut):
             return record_timeout(SECONDS)
-        found = _NET_ERROR.search(error.message)
-        code = found[1] if found else ""
+        match = _NET_ERROR.search(error.message)
+        code = match[1] if match else ""
         if code == "ERR_CERT_AUTHORITY_INVALID":
             trust.require_all_given()
         if code.startswith("ERR_CERT_"):
@@ -141,10 +147,10 @@ class Visitor:
             return TlsFailed(code)
         if code:
             # The browser only knows that the proxy did not connect; the proxy knows why.
-            last = next(reversed(list(self._relay.failures.values())), None)
-            if isinstance(last, CannotObserve):
-                raise last
-            return last or Unreachable(code)
+            last_failure = next(reversed(list(self._relay.failures.values())), None)
+            if isinstance(last_failure, CannotObserve):
+                raise last_failure
+            return last_failure or Unreachable(code)
         return Malformed(error.message.splitlines()[0] if error.message else "the browser gave up")
 
     @property
@@ -159,27 +165,27 @@ class Visitor:
         """
         with suppress(BrowserError):
             for cookie in self.context.cookies():
-                if cookie.get("httpOnly") and len(cookie.get("value", "")) >= _LONG:
+                if cookie.get("httpOnly") and len(cookie.get("value", "")) >= _MIN_SECRET_LENGTH:
                     yield f"the cookie {cookie.get('name')}", cookie.get("value", "")
         for page in self.context.pages:
             with suppress(BrowserError):
                 for name, value in page.evaluate("() => Object.entries(localStorage)"):
-                    if found := _TOKEN.search(value):
-                        yield f"the token {name}", found[1] or found[2]
+                    if match := _TOKEN.search(value):
+                        yield f"the token {name}", match[1] or match[2]
 
     def _scale_timeout(self) -> None:
         self.context.set_default_timeout(deadlines.scale_timeout(SECONDS) * 1000)
 
-    def _foreign(self, host: str) -> NetworkFailure | None:
+    def _verify_certificate(self, host: str) -> NetworkFailure | None:
         if self._roots is None or host in self._verified_hosts or host == LOOPBACK:
             return None
-        found = trust.shows(self.vantage, host, self._roots)
-        if found is None:
+        tls_failure = trust.shows(self.vantage, host, self._roots)
+        if tls_failure is None:
             self._verified_hosts.add(host)
-        return found
+        return tls_failure
 
-    def _listen(self, message: ConsoleMessage) -> None:
-        if message.type in {"error", "warning"} and len(self._console) < _CONSOLE:
+    def _on_console_message(self, message: ConsoleMessage) -> None:
+        if message.type in {"error", "warning"} and len(self._console) < _MAX_CONSOLE_LINES:
             self._console.append(f"{message.type}: {message.text}"[:500])
 
 
@@ -208,10 +214,10 @@ class Browser:
 
         """
         chromium = self._started()
-        relay = self._relay_of(vantage)
+        relay = self._get_relay(vantage)
         context = chromium.new_context(
             proxy={"server": relay.server, "bypass": "<-loopback>"},
-            viewport=_VIEW,  # pyright: ignore[reportArgumentType] - a ViewportSize is a dictionary
+            viewport=_VIEWPORT,  # pyright: ignore[reportArgumentType] - a ViewportSize is a dictionary
             locale="en-US",
             service_workers="block",
         )
@@ -233,10 +239,10 @@ class Browser:
         self._chromium = self._playwright = None
         self._relays.clear()
 
-    def _relay_of(self, vantage: Vantage) -> Relay:
+    def _get_relay(self, vantage: Vantage) -> Relay:
         # Compare objects, because a rebuilt target has new vantage points with the same names.
-        for known, relay in self._relays:
-            if known == vantage:
+        for relay_vantage, relay in self._relays:
+            if relay_vantage == vantage:
                 return relay
         self._relays.append((vantage, Relay(vantage)))
         return self._relays[-1][1]
@@ -254,23 +260,23 @@ class Browser:
             raise CannotObserve("anything in a browser", "this machine", "chromium is not installed")
         if self._playwright is None:
             trust.establish(self.folder, self.roots or trust.added_to_this_machine(self.folder))
-            with _temporary(self.folder), priority.raised():
+            with _override_tmpdir(self.folder), priority.raised():
                 self._playwright = sync_playwright().start()
         try:
             self._chromium = self._playwright.chromium.launch(
                 executable_path=program,
                 chromium_sandbox=False,
                 args=list(FLAGS),
-                proxy={"server": _NOWHERE},
-                timeout=deadlines.scale_timeout(_STARTS) * 1000,
+                proxy={"server": _DISCARD_PROXY},
+                timeout=deadlines.scale_timeout(_LAUNCH_SECONDS) * 1000,
                 env={**os.environ, "HOME": str(self.folder), "TMPDIR": str(self.folder)},
                 traces_dir=self.folder / "traces",
             )
         except BrowserError as error:
             if isinstance(error, BrowserTimedOut):
-                deadlines.record_expiry(_STARTS)
-            why = error.message.splitlines()[0]
-            raise CannotObserve("anything in a browser", "this machine", f"Chromium: {why}") from error
+                deadlines.record_expiry(_LAUNCH_SECONDS)
+            reason = error.message.splitlines()[0]
+            raise CannotObserve("anything in a browser", "this machine", f"Chromium: {reason}") from error
         priority.raise_session(self._chromium)
         return self._chromium
 
@@ -286,14 +292,14 @@ def host_of(url: str) -> str:
 
 
 @contextmanager
-def _temporary(folder: Path) -> Generator[None]:
+def _override_tmpdir(folder: Path) -> Generator[None]:
     """Make processes that start inside use a folder for their temporary files."""
-    before = os.environ.get("TMPDIR")
+    previous_tmpdir = os.environ.get("TMPDIR")
     os.environ["TMPDIR"] = str(folder)
     try:
         yield
     finally:
-        if before is None:
+        if previous_tmpdir is None:
             del os.environ["TMPDIR"]
         else:
-            os.environ["TMPDIR"] = before
+            os.environ["TMPDIR"] = previous_tmpdir

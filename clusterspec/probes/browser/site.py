@@ -58,8 +58,8 @@ class Site:
 
     def front(self, page: Page) -> Stuck | None:
         """Open the front page and return `Stuck` on an HTTP error. A redirect to the identity provider is allowed."""
-        answer = page.goto(f"{self.url}/", wait_until="domcontentloaded")
-        status = answer.status if answer else 0
+        response = page.goto(f"{self.url}/", wait_until="domcontentloaded")
+        status = response.status if response else 0
         return halted(page, f"its front page is HTTP {status}") if self.shows(page) and status != OK else None
 
 
@@ -118,9 +118,9 @@ def holding(page: Page, held: Held) -> Generator[None]:
     try:
         yield
     finally:
-        for each in held.cookies:
+        for cookie in held.cookies:
             page.context.clear_cookies(
-                name=each.get("name"), domain=each.get("domain"), path=each.get("path")
+                name=cookie.get("name"), domain=cookie.get("domain"), path=cookie.get("path")
             )
 
 

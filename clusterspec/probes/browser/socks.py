@@ -34,10 +34,10 @@ LOOPBACK = "127.0.0.1"
 CONNECTIONS = 64
 """The maximum number of concurrent connections. Further clients wait in the listen queue."""
 _CHUNK = 64 * 1024
-_IDLE = 60.0
+_IDLE_SECONDS = 60.0
 """Seconds until an idle connection is closed."""
-_HELLO = 5.0
-_JOIN = 3.0
+_HANDSHAKE_SECONDS = 5.0
+_JOIN_SECONDS = 3.0
 _VERSION = 5
 _CONNECT = 1
 _IPV4, _NAME, _IPV6 = 1, 3, 4
@@ -79,19 +79,19 @@ class Relay:
         """Close the proxy and its connections; wait a few seconds at most for its threads."""
         with self._lock:
             self._closed = True
-            open_now = list(self._open)
+            open_sockets = list(self._open)
         # A close alone does not wake a thread in accept().
         with contextlib.suppress(OSError):
             self._listener.shutdown(socket.SHUT_RDWR)
         self._listener.close()
-        for sock in open_now:
+        for sock in open_sockets:
             with contextlib.suppress(OSError):
                 sock.shutdown(socket.SHUT_RDWR)
-        self._acceptor.join(_JOIN)
+        self._acceptor.join(_JOIN_SECONDS)
         with self._lock:  # only now can the acceptor add no more threads
             threads = list(self._threads)
         for thread in threads:
-            thread.join(_JOIN)
+            thread.join(_JOIN_SECONDS)
 
     def _accept(self) -> None:
         while not self._closed:
@@ -103,43 +103,43 @@ class Relay:
                 return
             thread = threading.Thread(target=self._serve, args=(client,), daemon=True, name="socks")
             with self._lock:
-                self._threads = {each for each in self._threads if each.is_alive()} | {thread}
+                self._threads = {worker for worker in self._threads if worker.is_alive()} | {thread}
                 thread.start()
 
     def _serve(self, client: socket.socket) -> None:
         try:
             with client:
-                self._keep(client)
+                self._track_socket(client)
                 with contextlib.suppress(OSError, _NotSocks):
-                    client.settimeout(deadlines.compute_cap(_HELLO))
-                    self._converse(client)
+                    client.settimeout(deadlines.compute_cap(_HANDSHAKE_SECONDS))
+                    self._proxy_connection(client)
         finally:
             with self._lock:
                 self._open.discard(client)
             self._slots.release()
 
-    def _converse(self, client: socket.socket) -> None:
-        host, port = _greeted(client)
+    def _proxy_connection(self, client: socket.socket) -> None:
+        host, port = _read_connect_request(client)
         try:
             server = self._vantage.dial(host, port, timeout=self._timeout)
         except (OSError, CannotObserve) as error:
             failure = error if isinstance(error, CannotObserve) else classify(error, after=self._timeout)
             with self._lock:
                 self._failures[host, port] = failure or Unreachable(str(error))
-            _answer(client, _code(failure))
+            _send_reply(client, _get_reply_code(failure))
             return
         with server:
-            self._keep(server)
+            self._track_socket(server)
             try:
                 with self._lock:
                     self._failures.pop((host, port), None)
-                _answer(client, _GRANTED)
-                _pass_on(client, server)
+                _send_reply(client, _GRANTED)
+                _relay_bytes(client, server)
             finally:
                 with self._lock:
                     self._open.discard(server)
 
-    def _keep(self, sock: socket.socket) -> None:
+    def _track_socket(self, sock: socket.socket) -> None:
         with self._lock:
             self._open.add(sock)
             if self._closed:
@@ -147,44 +147,44 @@ class Relay:
                     sock.shutdown(socket.SHUT_RDWR)
 
 
-def _greeted(client: socket.socket) -> tuple[str, int]:
+def _read_connect_request(client: socket.socket) -> tuple[str, int]:
     """Perform the SOCKS handshake and return the requested host and port."""
-    version, methods = _exactly(client, 2)
+    version, methods = _receive_exactly(client, 2)
     if version != _VERSION:
         raise _NotSocks
-    _exactly(client, methods)
+    _receive_exactly(client, methods)
     client.sendall(bytes((_VERSION, 0)))
-    version, command, _, kind = _exactly(client, 4)
+    version, command, _, kind = _receive_exactly(client, 4)
     if version != _VERSION or command != _CONNECT:
-        _answer(client, _NO_COMMAND)
+        _send_reply(client, _NO_COMMAND)
         raise _NotSocks
     if kind == _NAME:
-        host = _exactly(client, _exactly(client, 1)[0]).decode("ascii", "replace")
+        host = _receive_exactly(client, _receive_exactly(client, 1)[0]).decode("ascii", "replace")
     elif kind in {_IPV4, _IPV6}:
-        host = str(ipaddress.ip_address(_exactly(client, 4 if kind == _IPV4 else 16)))
+        host = str(ipaddress.ip_address(_receive_exactly(client, 4 if kind == _IPV4 else 16)))
     else:
-        _answer(client, _NO_ADDRESS)
+        _send_reply(client, _NO_ADDRESS)
         raise _NotSocks
-    (port,) = struct.unpack("!H", _exactly(client, 2))
+    (port,) = struct.unpack("!H", _receive_exactly(client, 2))
     return host, port
 
 
-def _exactly(sock: socket.socket, count: int) -> bytes:
+def _receive_exactly(sock: socket.socket, count: int) -> bytes:
     data = b""
     while len(data) < count:
-        more = sock.recv(count - len(data))
-        if not more:
+        chunk = sock.recv(count - len(data))
+        if not chunk:
             raise _NotSocks
-        data += more
+        data += chunk
     return data
 
 
-def _answer(client: socket.socket, code: int) -> None:
+def _send_reply(client: socket.socket, code: int) -> None:
     # The address that follows is the one the connection comes from, which no browser reads.
     client.sendall(bytes((_VERSION, code, 0, _IPV4)) + bytes(6))
 
 
-def _code(failure: NetworkFailure | CannotObserve | None) -> int:
+def _get_reply_code(failure: NetworkFailure | CannotObserve | None) -> int:
     match failure:
         case Refused():
             return _REFUSED
@@ -196,22 +196,22 @@ def _code(failure: NetworkFailure | CannotObserve | None) -> int:
             return _GENERAL
 
 
-def _pass_on(one: socket.socket, other: socket.socket) -> None:
+def _relay_bytes(client: socket.socket, server: socket.socket) -> None:
     """Copy bytes both ways until both sides have ended; the end of one side is signalled to the other."""
-    with selectors.DefaultSelector() as waiting:
-        for source, towards in ((one, other), (other, one)):
-            source.settimeout(deadlines.compute_cap(_IDLE))
-            waiting.register(source, selectors.EVENT_READ, towards)
-        while waiting.get_map():
-            ready = waiting.select(deadlines.compute_cap(_IDLE))
+    with selectors.DefaultSelector() as selector:
+        for source, destination in ((client, server), (server, client)):
+            source.settimeout(deadlines.compute_cap(_IDLE_SECONDS))
+            selector.register(source, selectors.EVENT_READ, destination)
+        while selector.get_map():
+            ready = selector.select(deadlines.compute_cap(_IDLE_SECONDS))
             if not ready:
                 return
             for key, _ in ready:
-                source, towards = cast("socket.socket", key.fileobj), cast("socket.socket", key.data)
+                source, destination = cast("socket.socket", key.fileobj), cast("socket.socket", key.data)
                 data = source.recv(_CHUNK)
                 if data:
-                    towards.sendall(data)
+                    destination.sendall(data)
                     continue
-                waiting.unregister(source)
+                selector.unregister(source)
                 with contextlib.suppress(OSError):
-                    towards.shutdown(socket.SHUT_WR)
+                    destination.shutdown(socket.SHUT_WR)

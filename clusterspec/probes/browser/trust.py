@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 STORES = (Path(".pki/nssdb"), Path(".local/share/pki/nssdb"))
 """Chromium's databases below its HOME: the first is the old one, and has precedence."""
 _SECONDS = 20.0
-_TLS = 443
+_HTTPS_PORT = 443
 
 
 def establish(home: Path, roots: Path | None) -> None:
@@ -38,9 +38,9 @@ def establish(home: Path, roots: Path | None) -> None:
         return
     store = home / STORES[0]
     store.mkdir(parents=True)
-    _certutil(store, "-N", "--empty-password")
+    _run_certutil(store, "-N", "--empty-password")
     for number, root in enumerate(authorities.certificates(roots).values()):
-        _certutil(
+        _run_certutil(
             store, "-A", "-n", f"root {number}", "-t", "C,,", "-a", stdin=root.decode("ascii", "replace")
         )
 
@@ -66,25 +66,25 @@ def require_all_given() -> None:
 
 def shows(vantage: Vantage, host: str, roots: Path, *, timeout: float = 5.0) -> NetworkFailure | None:
     """Return why a host's certificate is not trusted by these roots; None if it is."""
-    seen = tls.handshake(vantage, host, _TLS, host, roots, timeout=timeout)
-    if isinstance(seen, NetworkFailure):
-        return seen
-    return None if seen.verified else Untrusted(str(seen))
+    handshake = tls.handshake(vantage, host, _HTTPS_PORT, host, roots, timeout=timeout)
+    if isinstance(handshake, NetworkFailure):
+        return handshake
+    return None if handshake.verified else Untrusted(str(handshake))
 
 
 @cache
 def _program() -> str:
-    found = shutil.which("certutil")
-    if found is None:
+    path = shutil.which("certutil")
+    if path is None:
         raise CannotObserve(
             "anything in a browser", "this machine", "certutil is not installed (libnss3-tools)"
         )
-    return found
+    return path
 
 
-def _certutil(store: Path, *arguments: str, stdin: str = "") -> None:
+def _run_certutil(store: Path, *arguments: str, stdin: str = "") -> None:
     argv = [_program(), "-d", f"sql:{store}", *arguments]
-    done = subprocess.run(
+    process = subprocess.run(
         argv,
         input=stdin,
         capture_output=True,
@@ -92,5 +92,5 @@ def _certutil(store: Path, *arguments: str, stdin: str = "") -> None:
         timeout=deadlines.compute_cap(_SECONDS),
         check=False,
     )
-    if done.returncode:
-        raise CannotObserve("anything in a browser", "this machine", f"certutil: {done.stderr.strip()}")
+    if process.returncode:
+        raise CannotObserve("anything in a browser", "this machine", f"certutil: {process.stderr.strip()}")

@@ -90,13 +90,13 @@ class BootstrapToken:
 
 def may_read_secrets(api: Api, identity: Identity | None = None) -> Allowed | Denied:
     """Tell whether an identity, or else the operator, may list the Secrets of all namespaces."""
-    return _ask(api, identity, "GET", "/api/v1/secrets?limit=1", "the secrets")
+    return _request_as(api, identity, "GET", "/api/v1/secrets?limit=1", "the secrets")
 
 
 def may_annotate_node(api: Api, identity: Identity, node: str) -> Allowed | Denied:
     """Tell whether an identity may annotate a node, by a dry run."""
     body = {"metadata": {"annotations": {_ANNOTATION: identity.user}}}
-    return _ask(api, identity, "PATCH", f"/api/v1/nodes/{node}?dryRun=All", f"node {node}", body)
+    return _request_as(api, identity, "PATCH", f"/api/v1/nodes/{node}?dryRun=All", f"node {node}", body)
 
 
 def may(api: Api, verb: str, resource: str, group: str = "", namespace: str = "") -> bool:
@@ -104,10 +104,19 @@ def may(api: Api, verb: str, resource: str, group: str = "", namespace: str = ""
 
     The API server keeps no object of this review. Raises CannotObserve without an answer.
     """
-    plural, _, inner = resource.partition("/")
-    asked = {"verb": verb, "group": group, "resource": plural, "subresource": inner, "namespace": namespace}
+    plural, _, subresource = resource.partition("/")
+    attributes = {
+        "verb": verb,
+        "group": group,
+        "resource": plural,
+        "subresource": subresource,
+        "namespace": namespace,
+    }
     kind = {"apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectAccessReview"}
-    body = {**kind, "spec": {"resourceAttributes": {key: value for key, value in asked.items() if value}}}
+    body = {
+        **kind,
+        "spec": {"resourceAttributes": {key: value for key, value in attributes.items() if value}},
+    }
     what = f"whether the operator may {verb} {resource}"
     path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
     reply = api.request("POST", path, what=what, body=body, kind="application/json")
@@ -124,8 +133,8 @@ def may(api: Api, verb: str, resource: str, group: str = "", namespace: str = ""
 def bootstrap_tokens(api: Api) -> tuple[BootstrapToken, ...]:
     """Return the tokens by which nodes join the cluster."""
     what, path = "the bootstrap tokens", "/api/v1/namespaces/kube-system/secrets"
-    found = api.list(what, path, fieldSelector="type=bootstrap.kubernetes.io/token")
-    return tuple(map(_token, found))
+    secrets = api.list(what, path, fieldSelector="type=bootstrap.kubernetes.io/token")
+    return tuple(map(_token, secrets))
 
 
 def needlessly_permanent(tokens: tuple[BootstrapToken, ...]) -> list[BootstrapToken]:
@@ -133,19 +142,21 @@ def needlessly_permanent(tokens: tuple[BootstrapToken, ...]) -> list[BootstrapTo
 
     If several tokens look like the Talos token, all are returned, because at least one is a leftover.
     """
-    permanent = [one for one in tokens if one.ends is None]
-    of_talos = [one for one in permanent if one.groups == "system:bootstrappers:nodes"]
-    return [one for one in permanent if [one] != of_talos]
+    permanent = [token for token in tokens if token.ends is None]
+    talos_tokens = [token for token in permanent if token.groups == "system:bootstrappers:nodes"]
+    return [token for token in permanent if [token] != talos_tokens]
 
 
 def _token(item: dict[str, Any]) -> BootstrapToken:
     data = part(item, "data")
-    ends, groups = (b64decode(data.get(key) or "").decode() for key in ("expiration", "auth-extra-groups"))
+    expiration, groups = (
+        b64decode(data.get(key) or "").decode() for key in ("expiration", "auth-extra-groups")
+    )
     name = item["metadata"]["name"]
-    return BootstrapToken(name, datetime.fromisoformat(ends) if ends else None, groups, name)
+    return BootstrapToken(name, datetime.fromisoformat(expiration) if expiration else None, groups, name)
 
 
-def _ask(
+def _request_as(
     api: Api,
     identity: Identity | None,
     method: str,
@@ -164,12 +175,12 @@ def _ask(
         headers["Impersonate-User"] = identity.user
         if identity.group:
             headers["Impersonate-Group"] = identity.group
-    seen = f"what {identity.user if identity else 'the operator'} may do with {what}"
-    reply = api.request(method, path, what=seen, body=body, kind=_MERGE, extra=headers)
+    description = f"what {identity.user if identity else 'the operator'} may do with {what}"
+    reply = api.request(method, path, what=description, body=body, kind=_MERGE, extra=headers)
     if isinstance(reply, NetworkFailure):
-        raise CannotObserve(seen, api.vantage.name, str(reply))
+        raise CannotObserve(description, api.vantage.name, str(reply))
     if reply.status in _OK and b'"kind"' in reply.data:  # a proxy's page has no kind
         return Allowed(identity, path.partition("?")[0])
     if reply.status in _DENIALS and "impersonate" not in refusal(reply):
         return Denied(reply.status, refusal(reply))
-    raise CannotObserve(seen, api.vantage.name, refusal(reply))
+    raise CannotObserve(description, api.vantage.name, refusal(reply))

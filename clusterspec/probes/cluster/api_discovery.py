@@ -30,7 +30,7 @@ def asked_as(api: Api, what: str, path: str, accept: str) -> tuple[bytes, Mappin
 
 def listable(api: Api) -> tuple[list[Served], datetime]:
     """Return the kinds that can be listed, each in its preferred version, and the server's time."""
-    found: dict[tuple[str, str], Served] = {}
+    served_kinds: dict[tuple[str, str], Served] = {}
     now = datetime.now(UTC)
     for root in ("/api", "/apis"):
         data, headers = asked_as(api, "the kinds of the API", root, _DISCOVERY)
@@ -38,7 +38,7 @@ def listable(api: Api) -> tuple[list[Served], datetime]:
             now = parsedate_to_datetime(headers.get("Date", ""))
         document = parsed(data) or {}
         if document.get("kind") != "APIGroupDiscoveryList":
-            return _served_by_group(api), now
+            return _discover_by_group(api), now
         for group in parts(document, "items"):
             name = part(group, "metadata").get("name", "")
             for version in parts(group, "versions"):
@@ -47,11 +47,11 @@ def listable(api: Api) -> tuple[list[Served], datetime]:
                     kind, scope = part(resource, "responseKind").get("kind", ""), resource.get("scope")
                     if "list" in (resource.get("verbs") or ()):
                         served = Served(kind, name, path, resource["resource"], scope == "Namespaced")
-                        found.setdefault((name, kind), served)
-    return list(found.values()), now
+                        served_kinds.setdefault((name, kind), served)
+    return list(served_kinds.values()), now
 
 
-def _served_by_group(api: Api) -> list[Served]:
+def _discover_by_group(api: Api) -> list[Served]:
     """Query each API group separately, for Kubernetes before 1.30, which lacks aggregated discovery."""
 
     def kinds(path: str) -> list[JsonObject]:
@@ -61,11 +61,11 @@ def _served_by_group(api: Api) -> list[Served]:
             return []
 
     groups = {path: group for group, paths in objects.versions(api).items() for path in paths}
-    found: dict[tuple[str, str], Served] = {}
+    served_kinds: dict[tuple[str, str], Served] = {}
     for path, resources in at_once(kinds, groups, most=objects.AT_ONCE).items():
         for resource in resources:
             name, namespaced = resource["name"], bool(resource.get("namespaced"))
             if "/" not in name and "list" in (resource.get("verbs") or ()):
                 served = Served(resource["kind"], groups[path], path, name, namespaced)
-                found.setdefault((served.group, served.kind), served)
-    return list(found.values())
+                served_kinds.setdefault((served.group, served.kind), served)
+    return list(served_kinds.values())

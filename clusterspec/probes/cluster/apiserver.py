@@ -22,7 +22,7 @@ _READY = "ok"
 """The expected body of /readyz. The status is not enough, because a proxy's page may also return 200."""
 _DENIED = (401, 403)
 _ANNOTATION = "clusterspec/last-write"
-_LATE = 3.0
+_GRACE_SECONDS = 3.0
 """Extra seconds to wait for a busy server's error response before reporting a timeout."""
 _TRIES = 3
 """How often a write is sent while the server closes the connection. At the time limit, the request's handler and the
@@ -96,9 +96,9 @@ def api_health(
 
     """
     api = Api(kubeconfig, vantage, address=address, timeout=timeout)
-    began = time.monotonic()
+    started_at = time.monotonic()
     reply = api.request("GET", "/readyz", what=f"the API at {api.server}")
-    seconds = time.monotonic() - began
+    seconds = time.monotonic() - started_at
     if isinstance(reply, NetworkFailure):
         return ApiHealth(answering=False, outcome=reply, seconds=seconds)
     text = (
@@ -137,13 +137,13 @@ def can_write(
         CannotObserve: the Lease does not exist, or the credentials lack permission; or as `api_health`.
 
     """
-    api = Api(kubeconfig, vantage, address=address, timeout=timeout + _LATE)
+    api = Api(kubeconfig, vantage, address=address, timeout=timeout + _GRACE_SECONDS)
     nonce = uuid.uuid4().hex
     what = f"whether the API at {api.server} can write"
     lease = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{name}"
     path = f"{lease}?timeout={max(1, int(timeout) - 1)}s"
     body = {"metadata": {"annotations": {_ANNOTATION: nonce}}}
-    began = time.monotonic()
+    started_at = time.monotonic()
     send = partial(api.request, "PATCH", path, what=what, body=body, kind="application/merge-patch+json")
     reply = send()
     for _ in range(_TRIES - 1):
@@ -161,4 +161,4 @@ def can_write(
         echoed = None
     if echoed != nonce:
         return WriteRefused(reply.status, "the response does not contain the written value")
-    return Written(time.monotonic() - began)
+    return Written(time.monotonic() - started_at)

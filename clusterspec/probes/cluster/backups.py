@@ -111,14 +111,14 @@ class Job:
 def cron_job(api: Api, namespace: str, name: str) -> CronJob | None:
     """Return a CronJob; None if it does not exist."""
     path = f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}"
-    found = api.get(f"CronJob {namespace}/{name}", path, optional=True)
-    if found is None:
+    manifest = api.get(f"CronJob {namespace}/{name}", path, optional=True)
+    if manifest is None:
         return None
-    when, spec = part(found, "status").get("lastSuccessfulTime"), part(found, "spec")
+    last_success, spec = part(manifest, "status").get("lastSuccessfulTime"), part(manifest, "spec")
     return CronJob(
         str(spec.get("schedule", "")),
         bool(spec.get("suspend")),
-        datetime.fromisoformat(when) if when else None,
+        datetime.fromisoformat(last_success) if last_success else None,
     )
 
 
@@ -130,46 +130,53 @@ def folder(api: Api, namespace: str, name: str) -> Folder | None:
 
     """
     what, path = f"CronJob {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}"
-    found = api.get(what, path) or {}
-    pod = part(found, "spec", "jobTemplate", "spec", "template", "spec")
-    mounts = (each for one in parts(pod, "containers") for each in parts(one, "volumeMounts"))
-    names = {each["name"] for each in mounts if each["mountPath"] == FOLDER}
-    volumes = (one for one in parts(pod, "volumes") if one["name"] in names)
-    claims = {part(one, "persistentVolumeClaim").get("claimName") for one in volumes}
-    if claims == {None}:  # a volume without a PVC, such as NFS
+    manifest = api.get(what, path) or {}
+    pod = part(manifest, "spec", "jobTemplate", "spec", "template", "spec")
+    mounts = (mount for container in parts(pod, "containers") for mount in parts(container, "volumeMounts"))
+    names = {mount["name"] for mount in mounts if mount["mountPath"] == FOLDER}
+    volumes = (volume for volume in parts(pod, "volumes") if volume["name"] in names)
+    pvc_names = {part(volume, "persistentVolumeClaim").get("claimName") for volume in volumes}
+    if pvc_names == {None}:  # a volume without a PVC, such as NFS
         return None
     for spec in (part(item, "spec") for item in api.list("the volumes", "/api/v1/persistentvolumes")):
-        owner, place = part(spec, "claimRef"), part(spec, "hostPath") or part(spec, "local")
-        if owner.get("namespace") == namespace and owner.get("name") in claims:
-            nodes = _nodes(spec)
-            return Folder(nodes[0], place["path"]) if place and nodes else None
+        owner, source = part(spec, "claimRef"), part(spec, "hostPath") or part(spec, "local")
+        if owner.get("namespace") == namespace and owner.get("name") in pvc_names:
+            nodes = _get_affinity_nodes(spec)
+            return Folder(nodes[0], source["path"]) if source and nodes else None
     raise CannotObserve(what, api.vantage.name, f"it has no bound volume at {FOLDER}")
 
 
-def _nodes(volume: JsonObject) -> list[str]:
+def _get_affinity_nodes(volume: JsonObject) -> list[str]:
     """Return the nodes of a volume's affinity."""
     terms = parts(volume, "nodeAffinity", "required", "nodeSelectorTerms")
-    wanted = (each for one in terms for each in parts(one, "matchExpressions"))
-    return [name for each in wanted if each.get("key") == _HOST_NAME for name in each.get("values") or ()]
+    expressions = (expression for term in terms for expression in parts(term, "matchExpressions"))
+    return [
+        name
+        for expression in expressions
+        if expression.get("key") == _HOST_NAME
+        for name in expression.get("values") or ()
+    ]
 
 
 def job(api: Api, namespace: str, name: str) -> Job:
     """Return a Job. Raises CannotObserve also if it does not exist."""
-    found = api.get(f"Job {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/jobs/{name}") or {}
-    status = part(found, "status")
+    manifest = api.get(f"Job {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/jobs/{name}") or {}
+    status = part(manifest, "status")
     failed = (
-        one
-        for one in parts(status, "conditions")
-        if (one.get("type"), one.get("status")) == ("Failed", "True")
+        condition
+        for condition in parts(status, "conditions")
+        if (condition.get("type"), condition.get("status")) == ("Failed", "True")
     )
-    over = next((str(one.get("message") or one.get("reason")) for one in failed), "")
-    return Job(name, status.get("succeeded", 0), status.get("failed", 0), over)
+    failure_reason = next(
+        (str(condition.get("message") or condition.get("reason")) for condition in failed), ""
+    )
+    return Job(name, status.get("succeeded", 0), status.get("failed", 0), failure_reason)
 
 
 def snapshots(pod: Vantage, where: str = FOLDER) -> tuple[Snapshot, ...]:
     """Return the finished snapshots in a folder of a pod, the newest last."""
     script = f'cd {where} && for file in *; do case "$file" in *.db|*.snap) stat -c "%n %s %Y" "$file";; esac; done'
-    text = _output(pod, "the snapshots", "/bin/sh", "-c", script)
+    text = _run_command(pod, "the snapshots", "/bin/sh", "-c", script)
     try:
         return tuple(
             Snapshot(f"{where}/{name}", int(size), datetime.fromtimestamp(int(written), UTC))
@@ -188,33 +195,33 @@ def snapshots_on(node: Vantage, path: str) -> tuple[Snapshot, ...]:
 def etcd_snapshot_revision(pod: Vantage, snapshot: Snapshot) -> Revision:
     """Return the revision in a snapshot file of etcd."""
     argv = ("etcdutl", "snapshot", "status", snapshot.file, "--write-out=json")
-    return _revision(pod, "the snapshot's revision", argv)
+    return _read_revision(pod, "the snapshot's revision", argv)
 
 
 def etcd_revision(pod: Vantage) -> Revision:
     """Return the revision of the etcd in a pod. Raises CannotObserve until it answers."""
     argv = ("etcdctl", f"--endpoints={ENDPOINT}", "get", "/", "--limit=1", "--write-out=json")
-    return _revision(pod, "etcd's revision", argv, "header")
+    return _read_revision(pod, "etcd's revision", argv, "header")
 
 
 def etcd_value(pod: Vantage, key: str) -> str:
     """Return the value of a key in the etcd in a pod, protobuf as text; "" without the key."""
     argv = ("etcdctl", f"--endpoints={ENDPOINT}", "get", key, "--print-value-only")
-    return _output(pod, f"etcd's {key}", *argv).strip()
+    return _run_command(pod, f"etcd's {key}", *argv).strip()
 
 
-def _revision(pod: Vantage, what: str, argv: tuple[str, ...], *within: str) -> Revision:
+def _read_revision(pod: Vantage, what: str, argv: tuple[str, ...], *within: str) -> Revision:
     """Return the revision in a program's JSON, inside the objects `within`."""
-    text = _output(pod, what, *argv)
-    found = part(parsed(text.encode()) or {}, *within).get("revision")
-    if not found:
+    text = _run_command(pod, what, *argv)
+    revision = part(parsed(text.encode()) or {}, *within).get("revision")
+    if not revision:
         raise CannotObserve(what, pod.name, f"it is not in {text[:100]!r}")
-    return Revision(int(found))
+    return Revision(int(revision))
 
 
-def _output(pod: Vantage, what: str, *argv: str) -> str:
-    done = pod.run(argv, timeout=60.0)
-    if done.returncode:
-        why = done.stderr.strip() or f"`{shlex.join(argv)}` exited with {done.returncode}"
-        raise CannotObserve(what, pod.name, why)
-    return done.stdout
+def _run_command(pod: Vantage, what: str, *argv: str) -> str:
+    process = pod.run(argv, timeout=60.0)
+    if process.returncode:
+        reason = process.stderr.strip() or f"`{shlex.join(argv)}` exited with {process.returncode}"
+        raise CannotObserve(what, pod.name, reason)
+    return process.stdout

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.cluster.objects import Kind
 
-_BY_THEMSELVES = frozenset(
+_CONTROLLER_CREATED_KINDS = frozenset(
     {"CertificateSigningRequest", "CiliumIdentity", "IPAddress", "PersistentVolume", "VolumeAttachment"}
 )
 """Kinds whose objects are created by controllers but have neither an owner nor a generateName."""
@@ -36,14 +36,14 @@ def edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
     or that have more than 500 objects. Sends one request for each kind; secrets: also for Secrets. Raises CannotObserve
     without a list of kinds.
     """
-    left_out = _BY_THEMSELVES if secrets else _BY_THEMSELVES | {_SECRET}
+    excluded_kinds = _CONTROLLER_CREATED_KINDS if secrets else _CONTROLLER_CREATED_KINDS | {_SECRET}
     with api.burst:
-        kinds = [each for each in objects.kinds(api) if each.name not in left_out]
-        found = at_once(lambda kind: _of_kind(api, kind), kinds, most=objects.AT_ONCE)
-    return dict(sorted(edit for each in found.values() for edit in each.items()))
+        kinds = [kind for kind in objects.kinds(api) if kind.name not in excluded_kinds]
+        edits_by_kind = at_once(lambda kind: _list_edits(api, kind), kinds, most=objects.AT_ONCE)
+    return dict(sorted(edit for kind_edits in edits_by_kind.values() for edit in kind_edits.items()))
 
 
-def _of_kind(api: Api, kind: Kind) -> dict[str, str]:
+def _list_edits(api: Api, kind: Kind) -> dict[str, str]:
     try:
         page = api.get(f"the {kind.plural}", f"{kind.group}/{kind.plural}?limit={PAGE}", metadata=True) or {}
     except CannotObserve:
@@ -51,18 +51,20 @@ def _of_kind(api: Api, kind: Kind) -> dict[str, str]:
     if part(page, "metadata").get("continue"):
         return {}
     return {
-        f"{kind.name} {'/'.join(filter(None, (one.get('namespace'), one['name'])))}": _last(one)
-        for one in (part(item, "metadata") for item in parts(page, "items"))
-        if not one.get("generateName") and (kind.name == _SECRET or not one.get("ownerReferences"))
+        f"{kind.name} {'/'.join(filter(None, (metadata.get('namespace'), metadata['name'])))}": _describe_last_edit(
+            metadata
+        )
+        for metadata in (part(item, "metadata") for item in parts(page, "items"))
+        if not metadata.get("generateName") and (kind.name == _SECRET or not metadata.get("ownerReferences"))
     }
 
 
-def _last(metadata: JsonObject) -> str:
+def _describe_last_edit(metadata: JsonObject) -> str:
     """Return the client and the time of the last change beyond metadata and status, or of the creation."""
-    declared = [
-        (str(each.get("time", "")), str(each.get("manager", "")))
-        for each in parts(metadata, "managedFields")
-        if not each.get("subresource") and part(each, "fieldsV1").keys() - _UNDECLARED
+    changes = [
+        (str(entry.get("time", "")), str(entry.get("manager", "")))
+        for entry in parts(metadata, "managedFields")
+        if not entry.get("subresource") and part(entry, "fieldsV1").keys() - _UNDECLARED
     ]
-    time, client = max(declared, default=(str(metadata.get("creationTimestamp", "")), ""))
+    time, client = max(changes, default=(str(metadata.get("creationTimestamp", "")), ""))
     return ", ".join(filter(None, (client, time)))

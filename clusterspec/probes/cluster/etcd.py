@@ -88,12 +88,12 @@ def endpoint(address: object) -> str:
 
 def status(vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0) -> Status | NetworkFailure:
     """Return the status of the member at an endpoint, in `timeout` seconds at most. It needs no quorum."""
-    reply = _ask(vantage, url, certs, "/v3/maintenance/status", {}, timeout=timeout)
+    reply = _post_json(vantage, url, certs, "/v3/maintenance/status", {}, timeout=timeout)
     if isinstance(reply, NetworkFailure):
         return reply
     return Status(
-        member=_hex(part(reply, "header").get("member_id")),
-        leader=_hex(reply.get("leader")),
+        member=_format_id(part(reply, "header").get("member_id")),
+        leader=_format_id(reply.get("leader")),
         version=reply.get("version", ""),
         learner=bool(reply.get("isLearner")),
         errors=tuple(reply.get("errors", ())),
@@ -107,23 +107,23 @@ def members(
     vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0
 ) -> tuple[Member, ...] | NetworkFailure:
     """Return all members of the cluster, sorted by name, as the member at an endpoint lists them. It needs a leader."""
-    reply = _ask(vantage, url, certs, "/v3/cluster/member/list", {}, timeout=timeout)
+    reply = _post_json(vantage, url, certs, "/v3/cluster/member/list", {}, timeout=timeout)
     if isinstance(reply, NetworkFailure):
         return reply
-    found = (
+    cluster_members = (
         Member(
-            _hex(one.get("ID")),
-            one.get("name", ""),
-            tuple(one.get("peerURLs", ())),
-            tuple(one.get("clientURLs", ())),
-            bool(one.get("isLearner")),
+            _format_id(entry.get("ID")),
+            entry.get("name", ""),
+            tuple(entry.get("peerURLs", ())),
+            tuple(entry.get("clientURLs", ())),
+            bool(entry.get("isLearner")),
         )
-        for one in parts(reply, "members")
+        for entry in parts(reply, "members")
     )
-    return tuple(sorted(found, key=lambda member: (member.name, member.id)))
+    return tuple(sorted(cluster_members, key=lambda member: (member.name, member.id)))
 
 
-def _ask(
+def _post_json(
     vantage: Vantage, url: str, certs: Certificates, path: str, body: JsonObject, *, timeout: float
 ) -> JsonObject | NetworkFailure:
     reply = http.request(
@@ -138,13 +138,13 @@ def _ask(
     )
     if isinstance(reply, NetworkFailure):
         return reply
-    said = parsed(reply.body)
+    document = parsed(reply.body)
     if reply.status != _OK:
-        reason = reply.text if said is None else said.get("message") or said.get("error")
+        reason = reply.text if document is None else document.get("message") or document.get("error")
         return EtcdRefused(reply.status, str(reason or "no reason given"))
-    return Malformed(f"not a JSON object: {reply.text[:200]!r}") if said is None else said
+    return Malformed(f"not a JSON object: {reply.text[:200]!r}") if document is None else document
 
 
-def _hex(number: str | int | None) -> str:
+def _format_id(number: str | int | None) -> str:
     """Convert a 64-bit id from JSON's decimal text to the hex of etcd's tools."""
     return f"{int(number):x}" if number and int(number) else ""

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 _PROTOCOL = "v4.channel.k8s.io"
 _DATA, _ERROR = b"\x00", b"\x01"
 """The first byte of a message is its channel. The first message of each has only the number of the port."""
-_PIECE = 65536
+_CHUNK_BYTES = 65536
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,15 +68,15 @@ class Forwarded:
             rights.need(*rights_in(self.namespace))
         path = f"/api/v1/namespaces/{self.namespace}/pods/{self.pod}/portforward?ports={port}"
         try:
-            tunnel = self._upgraded(what, path, timeout)
+            tunnel = self._open_websocket(what, path, timeout)
         except (websocket.WebSocketException, OSError) as error:
-            raise CannotObserve(what, self.name, _refusal(error)) from None
-        ours, theirs = socket.socketpair()
-        ours.settimeout(deadlines.scale_timeout(timeout))
-        threading.Thread(target=self._relay, args=(tunnel, theirs), daemon=True).start()
-        return ours
+            raise CannotObserve(what, self.name, _describe_error(error)) from None
+        client_socket, relay_socket = socket.socketpair()
+        client_socket.settimeout(deadlines.scale_timeout(timeout))
+        threading.Thread(target=self._relay, args=(tunnel, relay_socket), daemon=True).start()
+        return client_socket
 
-    def _upgraded(self, what: str, path: str, timeout: float) -> websocket.WebSocket:
+    def _open_websocket(self, what: str, path: str, timeout: float) -> websocket.WebSocket:
         sock, headers = self.api.connect(what)
         try:
             sock.settimeout(deadlines.scale_timeout(timeout))
@@ -95,7 +95,7 @@ class Forwarded:
 
     def _relay(self, tunnel: Any, local: socket.socket) -> None:
         """Copy data both ways until either side closes. Uses one thread, because a TLS socket is not thread-safe."""
-        begun = set[bytes]()
+        opened_channels = set[bytes]()
         with (
             local,
             contextlib.closing(tunnel.sock),
@@ -105,7 +105,7 @@ class Forwarded:
                 buffered = isinstance(tunnel.sock, ssl.SSLSocket) and tunnel.sock.pending()
                 ready = [tunnel.sock] if buffered else select.select([tunnel.sock, local], [], [])[0]
                 if local in ready:
-                    if not (data := local.recv(_PIECE)):
+                    if not (data := local.recv(_CHUNK_BYTES)):
                         return
                     tunnel.send_binary(_DATA + data)
                     continue
@@ -115,8 +115,8 @@ class Forwarded:
                     return
                 if kind != websocket.ABNF.OPCODE_BINARY:
                     continue
-                if channel not in begun:
-                    begun.add(channel)
+                if channel not in opened_channels:
+                    opened_channels.add(channel)
                 elif channel == _ERROR:
                     self.errors.append(data.decode(errors="replace"))
                     return
@@ -129,7 +129,7 @@ def rights_in(namespace: str) -> list[rights.Right]:
     return [rights.Right(verb, "pods/portforward", namespace) for verb in ("create", "get")]
 
 
-def _refusal(error: Exception) -> str:
+def _describe_error(error: Exception) -> str:
     """Describe a WebSocket error without the response headers that the library's message includes."""
     if not isinstance(error, websocket.WebSocketBadStatusException):
         return f"{type(error).__name__}: {error}"

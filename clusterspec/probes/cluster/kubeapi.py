@@ -39,17 +39,17 @@ OURS, NOT_OURS = "app.kubernetes.io/managed-by=clusterspec", "app.kubernetes.io/
 """Label selectors for the objects that scenarios create, and for those of the platform."""
 RUN = "clusterspec/run"
 """The label with the ID of the run whose scenario has created an object."""
-_PAGES = 200
+_MAX_PAGES = 200
 _RESTARTS = 2
 _CONNECT_TIMEOUT = 5.0
-_WHOLE = 3
+_TOTAL_TIMEOUT_FACTOR = 3
 """Timeout for a complete response, as a multiple of the read timeout."""
 _RETRIES = 10
 """The maximum number of retries after a Retry-After response, as in client-go."""
 _API = "the Kubernetes API"
 _OK = range(200, 300)
 _METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
-_WORDS = {401: "not authenticated", 403: "forbidden", 404: "not found"}
+_STATUS_DESCRIPTIONS = {401: "not authenticated", 403: "forbidden", 404: "not found"}
 
 
 class Api:
@@ -104,10 +104,10 @@ class Api:
             raise CannotObserve(_API, vantage.name, f"kubeconfig {self._access}: {error}") from None
         except (AttributeError, OSError, TypeError, ValueError) as error:
             # These may quote the file, which contains credentials.
-            why = (
+            reason = (
                 f"kubeconfig {kubeconfigs.name_of(kubeconfig)} has a malformed value ({type(error).__name__})"
             )
-            raise CannotObserve(_API, vantage.name, why) from None
+            raise CannotObserve(_API, vantage.name, reason) from None
         self._pools: urllib3.PoolManager = self.client.rest_client.pool_manager
         self._configuration = self.client.configuration
         self._configuration.refresh_api_key_hook = self._sign_in
@@ -117,27 +117,27 @@ class Api:
     def _sign_in(self, *_: object) -> str:
         """Pass the user's current credential to the client. Return the Authorization header, or ""."""
         try:
-            now = kubeauth.credential(self._access, _WHOLE * self._timeout)
+            credential = kubeauth.credential(self._access, _TOTAL_TIMEOUT_FACTOR * self._timeout)
         except kubeauth.NoCredential as error:
             raise CannotObserve(_API, self.vantage.name, f"kubeconfig {self._access}: {error}") from None
-        if now.authorization:
-            self._configuration.api_key["BearerToken"] = now.authorization
-        files = {"cert_file": now.certificate or None, "key_file": now.key or None}
+        if credential.authorization:
+            self._configuration.api_key["BearerToken"] = credential.authorization
+        files = {"cert_file": credential.certificate or None, "key_file": credential.key or None}
         self._configuration.cert_file, self._configuration.key_file = files.values()
         self._pools.connection_pool_kw.update(files)
-        return now.authorization
+        return credential.authorization
 
     def unrecorded(self) -> Api:
         """Return a copy whose requests are not recorded as permissions that a scenario needs."""
-        other = copy.copy(self)
-        other._recorded = False  # noqa: SLF001 - of this class
-        return other
+        clone = copy.copy(self)
+        clone._recorded = False  # noqa: SLF001 - of this class
+        return clone
 
     def caching(self, cache: ListCache) -> Api:
         """Return a copy that serves lists from a cache. Single objects still come from the server."""
-        other = copy.copy(self)
-        other._cache = cache  # noqa: SLF001 - of this class
-        return other
+        clone = copy.copy(self)
+        clone._cache = cache  # noqa: SLF001 - of this class
+        return clone
 
     @property
     def server(self) -> str:
@@ -155,7 +155,7 @@ class Api:
             CannotObserve: there was no answer, or an error.
 
         """
-        reply = self._ask(what, path, metadata=metadata)
+        reply = self._get_response(what, path, metadata=metadata)
         # For a group that it does not serve, the API server has no Status, only the page of Go's router.
         is_group = path.rpartition("/")[0] == "/apis"
         if (
@@ -164,57 +164,57 @@ class Api:
             and (reply.status, reply.data) == (HTTPStatus.NOT_FOUND, b"404 page not found\n")
         ):
             return None
-        return self._object(what, reply, optional=optional)
+        return self._parse_object(what, reply, optional=optional)
 
-    def _ask(self, what: str, path: str, *, metadata: bool) -> urllib3.BaseHTTPResponse:
+    def _get_response(self, what: str, path: str, *, metadata: bool) -> urllib3.BaseHTTPResponse:
         reply = self.request("GET", path, what=what, extra={"Accept": _METADATA} if metadata else None)
         if isinstance(reply, NetworkFailure):
             proxy = urlsplit(self._access.cluster.get("proxy-url") or "").netloc.rpartition("@")[2]
-            why = f"{reply} ({self.server}{proxy and f' through the proxy {proxy}'}, {self._access})"
-            raise CannotObserve(what, self.vantage.name, why)
+            reason = f"{reply} ({self.server}{proxy and f' through the proxy {proxy}'}, {self._access})"
+            raise CannotObserve(what, self.vantage.name, reason)
         return reply
 
-    def _object(
+    def _parse_object(
         self, what: str, reply: urllib3.BaseHTTPResponse, *, optional: bool = False
     ) -> JsonObject | None:
-        if optional and reply.status == 404 and _status(reply.data).get("reason") == "NotFound":  # noqa: PLR2004
+        if optional and reply.status == 404 and _parse_status(reply.data).get("reason") == "NotFound":  # noqa: PLR2004
             return None
         if reply.status not in _OK:
             raise CannotObserve(what, self.vantage.name, refusal(reply))
-        found = parsed(reply.data)
-        if not found:
-            why = f"the response is not a JSON object: {reply.data[:100]!r}"
-            raise CannotObserve(what, self.vantage.name, why)
-        return found
+        document = parsed(reply.data)
+        if not document:
+            reason = f"the response is not a JSON object: {reply.data[:100]!r}"
+            raise CannotObserve(what, self.vantage.name, reason)
+        return document
 
     def _pages(self, what: str, path: str, *, metadata: bool = False, **selectors: str) -> list[JsonObject]:
         items: list[JsonObject] = []
-        resume, restarts = "", _RESTARTS
-        for _page in range(_PAGES):
-            asked = {"limit": str(PAGE), "continue": resume, **selectors}
-            query = urlencode({key: value for key, value in asked.items() if value})
-            reply = self._ask(what, f"{path}?{query}", metadata=metadata)
-            if resume and restarts and reply.status == HTTPStatus.GONE:
+        continue_token, restarts = "", _RESTARTS
+        for _page in range(_MAX_PAGES):
+            parameters = {"limit": str(PAGE), "continue": continue_token, **selectors}
+            query = urlencode({key: value for key, value in parameters.items() if value})
+            reply = self._get_response(what, f"{path}?{query}", metadata=metadata)
+            if continue_token and restarts and reply.status == HTTPStatus.GONE:
                 # etcd was compacted between two pages.
-                items, resume, restarts = [], "", restarts - 1
+                items, continue_token, restarts = [], "", restarts - 1
                 continue
-            page = self._object(what, reply) or {}
+            page = self._parse_object(what, reply) or {}
             if "items" not in page:
                 raise CannotObserve(what, self.vantage.name, f"the response has no items: {str(page)[:200]}")
             items += parts(page, "items")
-            resume = str(part(page, "metadata").get("continue") or "")
-            if not resume:
+            continue_token = str(part(page, "metadata").get("continue") or "")
+            if not continue_token:
                 return items
-        raise CannotObserve(what, self.vantage.name, f"the list did not end within {_PAGES} pages")
+        raise CannotObserve(what, self.vantage.name, f"the list did not end within {_MAX_PAGES} pages")
 
     def list(self, what: str, path: str, *, metadata: bool = False, **selectors: str) -> list[JsonObject]:
         """Return all objects of a collection, page by page. Raises as `get`; metadata: as there."""
         if self._cache is not None:
             if self._recorded:
                 rights.need(*rights.of_request("GET", path, {}))
-            whole = partial(self.unrecorded()._pages, what)  # noqa: SLF001 - of this class
-            if (kept := self._cache.answer(path, selectors, whole, metadata=metadata)) is not None:
-                return kept
+            list_all = partial(self.unrecorded()._pages, what)  # noqa: SLF001 - of this class
+            if (cached_items := self._cache.answer(path, selectors, list_all, metadata=metadata)) is not None:
+                return cached_items
         return self._pages(what, path, metadata=metadata, **selectors)
 
     def request(
@@ -238,14 +238,14 @@ class Api:
             headers["Content-Type"] = kind
         if self._recorded:
             rights.need(*rights.of_request(method, path, headers))
-        left = self._timeout
+        remaining_seconds = self._timeout
         reply = self._send(method, path, what, body, headers)
         for _ in range(_RETRIES):
-            seconds = _retry_after(reply)
-            if seconds is None or seconds > left:
+            seconds = _parse_retry_after(reply)
+            if seconds is None or seconds > remaining_seconds:
                 break
             pause(seconds)
-            left -= seconds
+            remaining_seconds -= seconds
             reply = self._send(method, path, what, body, headers)
         if not isinstance(reply, NetworkFailure) and reply.status == HTTPStatus.UNAUTHORIZED:
             kubeauth.refused(self._access)
@@ -261,11 +261,11 @@ class Api:
         authorization = self._sign_in()
         sent.announce_request({"authorization": authorization}, None)
         try:
-            opened = pools.opened(self._pools, self.server, min(_CONNECT_TIMEOUT, self._timeout))
+            sock = pools.opened(self._pools, self.server, min(_CONNECT_TIMEOUT, self._timeout))
         except (urllib3.exceptions.HTTPError, OSError) as error:
             raise CannotObserve(what, self.vantage.name, str(classify(error) or error)) from error
-        own = [("Authorization", authorization)] if authorization else []
-        return opened, [*own, *kubeauth.impersonation(self._access)]
+        auth_headers = [("Authorization", authorization)] if authorization else []
+        return sock, [*auth_headers, *kubeauth.impersonation(self._access)]
 
     def _send(
         self, method: str, path: str, what: str, body: Mapping[str, Any] | None, headers: dict[str, str]
@@ -284,8 +284,8 @@ class Api:
     ) -> urllib3.BaseHTTPResponse | NetworkFailure:
         if authorization := self._sign_in():
             headers = {**headers, "authorization": authorization}
-        whole = _WHOLE * self._timeout
-        with Bounded(self.vantage, whole) as bounded:
+        total_timeout = _TOTAL_TIMEOUT_FACTOR * self._timeout
+        with Bounded(self.vantage, total_timeout) as bounded:
             try:
                 reply = self._pools.request(
                     method,
@@ -300,15 +300,17 @@ class Api:
                     retries=False,
                 )
             except (urllib3.exceptions.HTTPError, OSError) as error:
-                failure = TimedOut(whole) if bounded.expired else classify(error, after=self._timeout)
+                failure = TimedOut(total_timeout) if bounded.expired else classify(error, after=self._timeout)
                 if failure is None:
-                    why = f"{type(error).__name__}: {error}"
-                    raise CannotObserve(what, self.vantage.name, why) from error
+                    reason = f"{type(error).__name__}: {error}"
+                    raise CannotObserve(what, self.vantage.name, reason) from error
                 return failure
-            return TimedOut(whole) if bounded.expired else reply  # a truncated answer may look complete
+            return (
+                TimedOut(total_timeout) if bounded.expired else reply
+            )  # a truncated answer may look complete
 
 
-def _retry_after(reply: urllib3.BaseHTTPResponse | NetworkFailure) -> int | None:
+def _parse_retry_after(reply: urllib3.BaseHTTPResponse | NetworkFailure) -> int | None:
     """Return the Retry-After seconds of a 429 response, sent for example while a watch cache starts."""
     if isinstance(reply, NetworkFailure) or reply.status != HTTPStatus.TOO_MANY_REQUESTS:
         return None
@@ -318,15 +320,19 @@ def _retry_after(reply: urllib3.BaseHTTPResponse | NetworkFailure) -> int | None
 
 def refusal(reply: urllib3.BaseHTTPResponse) -> str:
     """Return the API's error message: "forbidden (403): nodes is forbidden: ..."."""
-    words = _status(reply.data).get("message") or " ".join(reply.data.decode(errors="replace")[:300].split())
-    return f"{_WORDS.get(reply.status, 'error')} ({reply.status})" + (f": {words}" if words else "")
+    message = _parse_status(reply.data).get("message") or " ".join(
+        reply.data.decode(errors="replace")[:300].split()
+    )
+    return f"{_STATUS_DESCRIPTIONS.get(reply.status, 'error')} ({reply.status})" + (
+        f": {message}" if message else ""
+    )
 
 
 def is_forbidden(error: CannotObserve) -> bool:
     """Whether the API server knows the user, and has denied the request."""
-    return error.because.startswith(_WORDS[HTTPStatus.FORBIDDEN])
+    return error.because.startswith(_STATUS_DESCRIPTIONS[HTTPStatus.FORBIDDEN])
 
 
-def _status(data: bytes) -> JsonObject:
-    found = parsed(data) or {}
-    return found if found.get("kind") == "Status" else {}
+def _parse_status(data: bytes) -> JsonObject:
+    document = parsed(data) or {}
+    return document if document.get("kind") == "Status" else {}

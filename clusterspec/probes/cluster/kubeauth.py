@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 PLUGIN_SECONDS = 120.0
 """The timeout for a credential plugin, long enough to sign in with a browser."""
-_EARLY = 10.0
+_RENEWAL_MARGIN_SECONDS = 10.0
 """A credential is renewed this many seconds before it expires."""
 _PAUSE = 10.0
 """A plugin's result is cached for at least this many seconds, even if it failed or was rejected."""
@@ -66,16 +66,20 @@ class Credential:
 def credential(config: Kubeconfig, seconds: float) -> Credential:
     """Return the user's credential now. seconds: how long to wait for a plugin. Raises NoCredential."""
     user = config.user
-    static = Credential(_authorization(config), _file(user, "client-certificate"), _file(user, "client-key"))
+    static = Credential(
+        _build_authorization(config),
+        _resolve_file(user, "client-certificate"),
+        _resolve_file(user, "client-key"),
+    )
     if static != Credential() or not user.get("exec"):
         return static
-    return _plugin(config).credential(seconds)
+    return _get_plugin(config).credential(seconds)
 
 
 def refused(config: Kubeconfig) -> None:
     """Note that the server did not accept the credential, so that a plugin is asked for a new one."""
     if config.user.get("exec"):
-        _plugin(config).doubt()
+        _get_plugin(config).doubt()
 
 
 def impersonation(config: Kubeconfig) -> list[tuple[str, str]]:
@@ -85,8 +89,8 @@ def impersonation(config: Kubeconfig) -> list[tuple[str, str]]:
     headers = [
         ("Impersonate-User", user.get("as")),
         ("Impersonate-Uid", user.get("as-uid")),
-        *(("Impersonate-Group", each) for each in user.get("as-groups") or ()),
-        *((f"Impersonate-Extra-{quote(key, safe='')}", each) for key in extra for each in extra[key]),
+        *(("Impersonate-Group", group) for group in user.get("as-groups") or ()),
+        *((f"Impersonate-Extra-{quote(key, safe='')}", value) for key in extra for value in extra[key]),
     ]
     # A header is sent as Latin-1, and the server reads UTF-8.
     return [(name, str(value).encode().decode("latin-1")) for name, value in headers if value]
@@ -111,33 +115,33 @@ def data_file(entry: JsonObject, name: str) -> str:
         raise NoCredential(f"{name}-data is not base64") from None
 
 
-def _file(user: JsonObject, name: str) -> str:
-    found = data_file(user, name) or str(user.get(name) or "")
-    if found and not os.access(found, os.R_OK):
-        raise NoCredential(f"{name} {found} cannot be read")
-    return found
+def _resolve_file(user: JsonObject, name: str) -> str:
+    path = data_file(user, name) or str(user.get(name) or "")
+    if path and not os.access(path, os.R_OK):
+        raise NoCredential(f"{name} {path} cannot be read")
+    return path
 
 
-def _authorization(config: Kubeconfig) -> str:
+def _build_authorization(config: Kubeconfig) -> str:
     user = config.user
     if user.get("auth-provider"):
-        return _provided(config)
+        return _get_provider_token(config)
     if file := user.get("tokenFile"):
         # Read for each request: the kubelet replaces the token of a pod long before the pod ends.
         try:
-            return _bearer(userfiles.text(Path(file)), f"tokenFile {file}")
+            return _format_bearer(userfiles.text(Path(file)), f"tokenFile {file}")
         except (OSError, userfiles.Unreadable) as error:
             if not user.get("token"):
-                why = getattr(error, "strerror", error)
-                raise NoCredential(f"tokenFile {file} cannot be read: {why}") from None
+                reason = getattr(error, "strerror", error)
+                raise NoCredential(f"tokenFile {file} cannot be read: {reason}") from None
     if user.get("token"):
-        return _bearer(user["token"], "token")
+        return _format_bearer(user["token"], "token")
     if user.get("username"):
         return "Basic " + b64encode(f"{user['username']}:{user.get('password', '')}".encode()).decode()
     return ""
 
 
-def _bearer(token: object, source: str) -> str:
+def _format_bearer(token: object, source: str) -> str:
     text = str(token).strip()
     if not _TOKEN.fullmatch(text):
         raise NoCredential(f"{source} is {'not one line of ASCII' if text else 'empty'}")
@@ -149,7 +153,7 @@ _plugins: dict[str, _Plugin] = {}
 _lock = threading.Lock()
 
 
-def _provided(config: Kubeconfig) -> str:
+def _get_provider_token(config: Kubeconfig) -> str:
     """Return the token of an `auth-provider`. The loader is cached, since a refresh token may be single-use."""
     provider = json.dumps(config.user["auth-provider"], default=str)
     name = part(config.user, "auth-provider").get("name")
@@ -168,10 +172,10 @@ def _provided(config: Kubeconfig) -> str:
             raise NoCredential(f"the auth-provider {name} failed: {type(error).__name__}") from None
     if "BearerToken" not in settings.api_key:
         raise NoCredential(f"the auth-provider {name} returned no token")
-    return _bearer(settings.api_key["BearerToken"].removeprefix("Bearer "), f"the token of {name}")
+    return _format_bearer(settings.api_key["BearerToken"].removeprefix("Bearer "), f"the token of {name}")
 
 
-def _plugin(config: Kubeconfig) -> _Plugin:
+def _get_plugin(config: Kubeconfig) -> _Plugin:
     with _lock:
         return _plugins.setdefault(repr((config.user["exec"], config.cluster)), _Plugin(config))
 
@@ -188,7 +192,7 @@ class _Plugin:
         self._answered = self._until = 0.0
 
     def credential(self, seconds: float) -> Credential:
-        terminal = self._spec.get("interactiveMode") != "Never" and _on_a_terminal()
+        terminal = self._spec.get("interactiveMode") != "Never" and _has_terminal()
         with self._lock:
             if self._running is None and time.time() >= self._until:
                 self._running = threading.Thread(target=self._renew, args=(terminal,), daemon=True)
@@ -210,39 +214,41 @@ class _Plugin:
 
     def _renew(self, terminal: bool) -> None:  # noqa: FBT001 - the argument of a thread
         try:
-            answer, until = self._read(self._output(terminal=terminal))
+            answer, renew_at = self._parse_credential(self._run_plugin(terminal=terminal))
         except NoCredential as error:
-            answer, until = f"{self._name} {error}", time.time() + _PAUSE
+            answer, renew_at = f"{self._name} {error}", time.time() + _PAUSE
         except (AttributeError, KeyError, TypeError, ValueError) as error:
-            answer, until = (
+            answer, renew_at = (
                 f"{self._name} or its output is malformed ({type(error).__name__})",
                 time.time() + _PAUSE,
             )
         with self._lock:
-            self._answer, self._answered, self._until, self._running = answer, time.time(), until, None
+            self._answer, self._answered, self._until, self._running = answer, time.time(), renew_at, None
 
-    def _read(self, output: bytes) -> tuple[Credential, float]:
+    def _parse_credential(self, output: bytes) -> tuple[Credential, float]:
         """Return the credential of an ExecCredential, and the Unix time at which to renew it."""
         status = part(parsed(output) or {}, "status")
         token, certificate, key = map(status.get, ("token", "clientCertificateData", "clientKeyData"))
         if not (token or (certificate and key)):
             raise NoCredential("printed no ExecCredential with a token or a certificate")
         files = (in_memory(certificate), in_memory(key)) if certificate and key else ()
-        end = status.get("expirationTimestamp")
-        left = datetime.fromisoformat(end).timestamp() - time.time() if end else float("inf")
-        until = time.time() + max(left - _EARLY, left / 2)
-        return Credential(_bearer(token, "printed a token that") if token else "", *files), until
+        expiration = status.get("expirationTimestamp")
+        remaining_seconds = (
+            datetime.fromisoformat(expiration).timestamp() - time.time() if expiration else float("inf")
+        )
+        renew_at = time.time() + max(remaining_seconds - _RENEWAL_MARGIN_SECONDS, remaining_seconds / 2)
+        return Credential(_format_bearer(token, "printed a token that") if token else "", *files), renew_at
 
-    def _output(self, *, terminal: bool) -> bytes:
+    def _run_plugin(self, *, terminal: bool) -> bytes:
         if self._spec.get("interactiveMode") == "Always" and not terminal:
             raise NoCredential("needs a terminal (interactiveMode: Always), which a run does not have")
         try:
             process = subprocess.Popen(
-                [str(each) for each in (self._spec["command"], *(self._spec.get("args") or ()))],
+                [str(argument) for argument in (self._spec["command"], *(self._spec.get("args") or ()))],
                 stdin=None if terminal else subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=None if terminal else subprocess.PIPE,
-                env=self._environment(terminal=terminal),
+                env=self._build_environment(terminal=terminal),
                 start_new_session=not terminal,
             )
         except OSError as error:
@@ -256,34 +262,36 @@ class _Plugin:
         atexit.register(end)
         with process:
             try:
-                output, words = process.communicate(timeout=PLUGIN_SECONDS)
-            except subprocess.TimeoutExpired as late:
+                output, stderr = process.communicate(timeout=PLUGIN_SECONDS)
+            except subprocess.TimeoutExpired as expired:
                 end()
-                raise NoCredential(f"timed out after {PLUGIN_SECONDS:g} s{_said(late.stderr)}") from None
+                raise NoCredential(
+                    f"timed out after {PLUGIN_SECONDS:g} s{_format_stderr(expired.stderr)}"
+                ) from None
             finally:
                 atexit.unregister(end)
         if process.returncode:
-            raise NoCredential(f"exited with status {process.returncode}{_said(words)}")
+            raise NoCredential(f"exited with status {process.returncode}{_format_stderr(stderr)}")
         return output
 
-    def _environment(self, *, terminal: bool) -> dict[str, str]:
+    def _build_environment(self, *, terminal: bool) -> dict[str, str]:
         spec: dict[str, Any] = {"interactive": terminal}
         if self._spec.get("provideClusterInfo"):
             spec["cluster"] = {key: self._cluster[key] for key in _CLUSTER_KEYS if key in self._cluster}
-            for each in parts(self._cluster, "extensions"):
-                if each.get("name") == "client.authentication.k8s.io/exec":
-                    spec["cluster"]["config"] = each.get("extension")
+            for extension in parts(self._cluster, "extensions"):
+                if extension.get("name") == "client.authentication.k8s.io/exec":
+                    spec["cluster"]["config"] = extension.get("extension")
         request = {"apiVersion": self._spec.get("apiVersion"), "kind": "ExecCredential", "spec": spec}
-        own = {str(each["name"]): str(each["value"]) for each in parts(self._spec, "env")}
-        return {**os.environ, **own, "KUBERNETES_EXEC_INFO": json.dumps(request, default=str)}
+        plugin_env = {str(variable["name"]): str(variable["value"]) for variable in parts(self._spec, "env")}
+        return {**os.environ, **plugin_env, "KUBERNETES_EXEC_INFO": json.dumps(request, default=str)}
 
 
-def _on_a_terminal() -> bool:
+def _has_terminal() -> bool:
     with contextlib.suppress(AttributeError, ValueError):  # it is None, or closed
         return sys.stdin.isatty() and sys.stderr.isatty()
     return False
 
 
-def _said(words: bytes | None) -> str:
-    text = " ".join((words or b"").decode(errors="replace").split())
+def _format_stderr(stderr: bytes | None) -> str:
+    text = " ".join((stderr or b"").decode(errors="replace").split())
     return f": {text[-500:]}" if text else ""

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 # The client's types differ from those of its stubs.
 _client: Any = kubernetes.client
-_KEPT = 16
+_POOL_SIZE = 16
 """The connection pool size per server. The client's default depends on the CPU count."""
 
 
@@ -44,9 +44,9 @@ def connecting(
 def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> None:
     cluster = access.cluster
     scheme = access.server.partition("://")[0]
-    configuration.host = access.server if address is None else f"{scheme}://{_with_port(address)}"
+    configuration.host = access.server if address is None else f"{scheme}://{_add_default_port(address)}"
     configuration.retries = False
-    configuration.connection_pool_maxsize = _KEPT
+    configuration.connection_pool_maxsize = _POOL_SIZE
     configuration.verify_ssl = cluster.get("insecure-skip-tls-verify") is not True
     configuration.tls_server_name = cluster.get("tls-server-name")
     configuration.ssl_ca_cert = kubeauth.data_file(cluster, "certificate-authority") or None
@@ -61,24 +61,24 @@ def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> N
             login = unquote(f"{proxy.username}:{proxy.password or ''}")
             configuration.proxy_headers = urllib3.make_headers(proxy_basic_auth=login)
         if proxy.scheme == "https" and configuration.ssl_ca_cert:
-            configuration.proxy_ssl_context = trusting = as_clients_do(ssl.create_default_context())
-            trusting.load_verify_locations(cadata=memory.read(Path(configuration.ssl_ca_cert)).decode())
+            configuration.proxy_ssl_context = ssl_context = as_clients_do(ssl.create_default_context())
+            ssl_context.load_verify_locations(cadata=memory.read(Path(configuration.ssl_ca_cert)).decode())
     elif cluster.get("proxy-url") and proxy.scheme != "socks5":
         raise Unusable(f"the proxy-url of {access} has no known scheme", "use http, https or socks5")
 
 
-def _add_to_requests(pools: Any, more: list[tuple[str, str]]) -> None:
+def _add_to_requests(pools: Any, extra_headers: list[tuple[str, str]]) -> None:
     """Add headers to every request, also to those of the official client, which cannot repeat a header."""
     urlopen = pools.urlopen
 
-    def urlopen_with_headers(*request: Any, **given: Any) -> Any:
-        headers = urllib3.HTTPHeaderDict(given.get("headers"))
-        headers.extend(more)
-        return urlopen(*request, **{**given, "headers": headers})
+    def urlopen_with_headers(*request: Any, **kwargs: Any) -> Any:
+        headers = urllib3.HTTPHeaderDict(kwargs.get("headers"))
+        headers.extend(extra_headers)
+        return urlopen(*request, **{**kwargs, "headers": headers})
 
-    if more:
+    if extra_headers:
         pools.urlopen = urlopen_with_headers
 
 
-def _with_port(address: str) -> str:
+def _add_default_port(address: str) -> str:
     return address if urlsplit(f"//{address}").port else f"{address}:{API_PORT}"

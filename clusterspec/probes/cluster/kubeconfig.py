@@ -43,8 +43,8 @@ class Kubeconfig:
     @property
     def server(self) -> str:
         """The URL of the API server."""
-        written = str(self.cluster["server"]).rstrip("/")
-        return written if "://" in written else f"https://{written}"
+        url = str(self.cluster["server"]).rstrip("/")
+        return url if "://" in url else f"https://{url}"
 
     @property
     def cluster_name(self) -> str:
@@ -70,10 +70,12 @@ class Kubeconfig:
     @property
     def destination(self) -> str:
         """A key made of all settings that determine the target server and the acting user."""
-        acting = [self.user.get(key) for key in _IMPERSONATION]
+        impersonation = [self.user.get(key) for key in _IMPERSONATION]
         # Extensions are notes of other programs, such as the time of the last start.
         cluster = {key: value for key, value in self.cluster.items() if key != "extensions"}
-        return repr((self.files, self.context, self.names.get("user"), acting, sorted(cluster.items())))
+        return repr(
+            (self.files, self.context, self.names.get("user"), impersonation, sorted(cluster.items()))
+        )
 
     def document(self) -> bytes:
         """Return a kubeconfig with only this context. It contains the credentials."""
@@ -98,19 +100,19 @@ class _Copy:
     file: memory.File
     seen: object = None
 
-    def take(self, now: Kubeconfig) -> None:
+    def take(self, latest: Kubeconfig) -> None:
         """Take over the credentials of a context that has the same destination."""
-        if now.destination == self.config.destination and now.user != self.config.user:
-            self.config = now
-            self.file.replace(now.document())
+        if latest.destination == self.config.destination and latest.user != self.config.user:
+            self.config = latest
+            self.file.replace(latest.document())
 
     def renew(self) -> None:
         # A file that is gone, or half written, changes nothing. A pipe can be read only once.
         with contextlib.suppress(OSError, Unusable):
-            states = [each.stat() for each in self.config.files if each.is_file()]
-            seen = [(each.st_ino, each.st_mtime_ns, each.st_size) for each in states]
-            if seen != self.seen and len(seen) == len(self.config.files):
-                self.seen = seen
+            states = [file.stat() for file in self.config.files if file.is_file()]
+            file_versions = [(stat.st_ino, stat.st_mtime_ns, stat.st_size) for stat in states]
+            if file_versions != self.seen and len(file_versions) == len(self.config.files):
+                self.seen = file_versions
                 self.take(read(self.config.files, self.config.context))
 
 
@@ -126,7 +128,7 @@ def of(path: Path) -> Kubeconfig:
     CA and user there.
     """
     with _lock:
-        if copy := _copy_at(path):
+        if copy := _find_copy(path):
             copy.renew()
             return copy.config
     return read((path,))
@@ -134,12 +136,12 @@ def of(path: Path) -> Kubeconfig:
 
 def is_copy(path: Path) -> bool:
     """Return whether a path is a `Kubeconfig.path` of this process."""
-    return _copy_at(path) is not None
+    return _find_copy(path) is not None
 
 
 def name_of(path: Path) -> str:
     """Return how messages name a kubeconfig: a copy by the files that it was made from."""
-    copy = _copy_at(path)
+    copy = _find_copy(path)
     return str(copy.config if copy else path)
 
 
@@ -147,15 +149,17 @@ def adopted(path: Path) -> Kubeconfig:
     """Load the context from another process's `Kubeconfig.path`. Raises Unusable if that process has exited."""
     try:
         document = cast("JsonObject", json.loads(memory.read(path)))
-        origin = next(each for each in parts(document, "extensions") if each["name"] == _ORIGIN)
+        origin = next(
+            extension for extension in parts(document, "extensions") if extension["name"] == _ORIGIN
+        )
     except (OSError, ValueError, StopIteration):
         raise Unusable(f"{path} is not a copy of a kubeconfig", "start the run again") from None
-    found = Contexts((path,), [document]).chosen(None)
-    return replace(found, files=tuple(map(Path, origin["extension"]["files"])))
+    config = Contexts((path,), [document]).chosen(None)
+    return replace(config, files=tuple(map(Path, origin["extension"]["files"])))
 
 
-def _copy_at(path: Path) -> _Copy | None:
-    return next((each for each in tuple(_copies.values()) if each.file.path == path), None)
+def _find_copy(path: Path) -> _Copy | None:
+    return next((copy for copy in tuple(_copies.values()) if copy.file.path == path), None)
 
 
 def read(files: Sequence[Path], context: str | None = None) -> Kubeconfig:
@@ -173,15 +177,15 @@ class Contexts:
     """
 
     def __init__(self, files: Sequence[Path], documents: Iterable[JsonObject] | None = None) -> None:
-        self._files = tuple(each.absolute() for each in files)
+        self._files = tuple(path.absolute() for path in files)
         self._named = os.pathsep.join(map(str, self._files))
         self.current = ""
         merged: dict[str, dict[str, JsonObject]] = {section: {} for section in kubefiles.SECTIONS}
         for file, document in zip(self._files, documents or map(kubefiles.parsed, self._files), strict=True):
             self.current = self.current or str(document.get("current-context") or "")
-            for section, known in merged.items():
+            for section, section_entries in merged.items():
                 for name, entry in kubefiles.entries(file, document, section).items():
-                    known.setdefault(name, entry)
+                    section_entries.setdefault(name, entry)
         self.clusters, self.contexts, self.users = merged.values()
         if not (self.contexts or self.current):
             raise kubefiles.none(self._named)
@@ -189,41 +193,43 @@ class Contexts:
     def leading_to(self, server: str) -> list[str]:
         """The names of the contexts with this API server, in the order of the files."""
         clusters = {
-            name for name, each in self.clusters.items() if str(each.get("server")).rstrip("/") == server
+            name for name, entry in self.clusters.items() if str(entry.get("server")).rstrip("/") == server
         }
-        return [name for name, each in self.contexts.items() if each.get("cluster") in clusters]
+        return [name for name, entry in self.contexts.items() if entry.get("cluster") in clusters]
 
     def chosen(self, context: str | None) -> Kubeconfig:
         """Return one context; None: the current one."""
         name = context or self.current
         if name not in self.contexts:
-            says = f'has no context "{name}"' if name else "has no current context"
-            known = ", ".join(self.contexts) or "it has none"
-            raise Unusable(f"{self._named} {says}", f"select one with --context or cluster.context: {known}")
+            message = f'has no context "{name}"' if name else "has no current context"
+            available = ", ".join(self.contexts) or "it has none"
+            raise Unusable(
+                f"{self._named} {message}", f"select one with --context or cluster.context: {available}"
+            )
         names = {key: str(self.contexts[name].get(key) or "") for key in ("cluster", "user", "namespace")}
         cluster = self.clusters.get(names["cluster"], {})
         if not cluster.get("server"):
-            lack = "has no server" if names["cluster"] in self.clusters else "does not exist"
-            says = f'the context "{name}" of {self._named} has the cluster "{names["cluster"]}", which {lack}'
-            raise Unusable(says, "correct the context, or add the file with its cluster to KUBECONFIG")
+            problem = "has no server" if names["cluster"] in self.clusters else "does not exist"
+            message = (
+                f'the context "{name}" of {self._named} has the cluster "{names["cluster"]}", which {problem}'
+            )
+            raise Unusable(message, "correct the context, or add the file with its cluster to KUBECONFIG")
         if names["user"] and names["user"] not in self.users and self.users:
-            says = (
+            message = (
                 f'the context "{name}" of {self._named} has the user "{names["user"]}", which does not exist'
             )
-            raise Unusable(says, "correct the context, or add the file with its user to KUBECONFIG")
-        return Kubeconfig(
-            self._files, name, names, _with_authority(cluster), self.users.get(names["user"], {})
-        )
+            raise Unusable(message, "correct the context, or add the file with its user to KUBECONFIG")
+        return Kubeconfig(self._files, name, names, _inline_ca(cluster), self.users.get(names["user"], {}))
 
 
-def _with_authority(cluster: JsonObject) -> JsonObject:
+def _inline_ca(cluster: JsonObject) -> JsonObject:
     """Return the cluster entry with its CA file inlined. The CA distinguishes clusters at the same address."""
-    found = dict(cluster)
-    file = found.pop("certificate-authority", None)
-    if file and not found.get("certificate-authority-data"):
+    inlined = dict(cluster)
+    file = inlined.pop("certificate-authority", None)
+    if file and not inlined.get("certificate-authority-data"):
         try:
-            found["certificate-authority-data"] = b64encode(Path(file).read_bytes()).decode()
+            inlined["certificate-authority-data"] = b64encode(Path(file).read_bytes()).decode()
         except OSError as error:
-            says = f"the certificate authority {file} cannot be read: {error.strerror}"
-            raise Unusable(says, "correct certificate-authority in the kubeconfig") from None
-    return found
+            message = f"the certificate authority {file} cannot be read: {error.strerror}"
+            raise Unusable(message, "correct certificate-authority in the kubeconfig") from None
+    return inlined

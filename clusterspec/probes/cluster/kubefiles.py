@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 LARGEST = 16 * 2**20
 """The maximum file size in bytes."""
-_VALUES = 1_000_000
+_MAX_VALUES = 1_000_000
 """The maximum number of YAML values in a file after expanding aliases."""
 SECTIONS = {"clusters": "cluster", "contexts": "context", "users": "user"}
 _PATHS = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
@@ -33,21 +33,21 @@ class Unusable(Exception):
 def entries(file: Path, document: JsonObject, section: str) -> dict[str, JsonObject]:
     """Return the entries of a section by their names, with absolute paths. Raises Unusable."""
     key = SECTIONS[section]
-    wrong = none(file, f"{section} must be a list, each item with a name and a {key}")
-    listed: Any = document.get(section) or []
-    found: dict[str, JsonObject] = {}
+    format_error = none(file, f"{section} must be a list, each item with a name and a {key}")
+    raw_entries: Any = document.get(section) or []
+    entries_by_name: dict[str, JsonObject] = {}
     try:
-        for each in listed:
-            name = str(each["name"])
-            if name in found:
+        for entry in raw_entries:
+            name = str(entry["name"])
+            if name in entries_by_name:
                 raise none(file, f'it has two {section} with the name "{name}"')
-            found[name] = _absolute(dict(each.get(key) or {}), file.parent)
+            entries_by_name[name] = _resolve_paths(dict(entry.get(key) or {}), file.parent)
     except (AttributeError, KeyError, TypeError, ValueError):
-        raise wrong from None
-    return found
+        raise format_error from None
+    return entries_by_name
 
 
-def _absolute(entry: dict[str, Any], folder: Path) -> JsonObject:
+def _resolve_paths(entry: dict[str, Any], folder: Path) -> JsonObject:
     paths = {key: str(folder / entry[key]) for key in _PATHS if entry.get(key)}
     plugin = part(entry, "exec")
     # A command without a slash is searched in PATH.
@@ -61,44 +61,44 @@ def parsed(file: Path) -> JsonObject:
     text = ""
     try:
         text = userfiles.text(file, limit=LARGEST)
-        _within_limits(text)
+        _check_yaml_limits(text)
         # The client's own parser is in Python, and takes longer than a request.
         document: object = yaml.load(text, Loader=yaml.CSafeLoader)
     except OSError as error:
-        says = f"kubeconfig {file} cannot be read: {error.strerror}"
-        raise Unusable(says, "correct the path or the permissions") from None
+        message = f"kubeconfig {file} cannot be read: {error.strerror}"
+        raise Unusable(message, "correct the path or the permissions") from None
     except userfiles.Unreadable as error:
         raise none(file, f"it is {error}") from None
     except (yaml.YAMLError, ValueError) as error:
         # Its own message quotes the file, which contains credentials.
         mark: Any = getattr(error, "problem_mark", None)
-        place = f" at line {mark.line + 1}, column {mark.column + 1}" if mark else ""
+        position = f" at line {mark.line + 1}, column {mark.column + 1}" if mark else ""
         line = "".join(text.split("\n")[mark.line : mark.line + 1]) if mark else ""
         tab = " (a tab, where YAML needs spaces)" if "\t" in line else ""
-        raise none(file, f"it is not YAML{place}{tab}") from None
+        raise none(file, f"it is not YAML{position}{tab}") from None
     if not isinstance(document, dict | None):
         raise none(file)
     return cast("JsonObject", document or {})
 
 
-def _within_limits(text: str) -> None:
+def _check_yaml_limits(text: str) -> None:
     """Raise Unreadable for YAML that would overflow the parser's stack, or whose aliases would fill the memory."""
     sizes: dict[str | None, int] = {}
-    begun: list[tuple[str | None, int]] = []
+    open_collections: list[tuple[str | None, int]] = []
     values = 0
     for event in cast("Iterable[Any]", cast("Any", yaml).parse(text, Loader=yaml.CSafeLoader)):
         if isinstance(event, yaml.CollectionStartEvent):
-            begun.append((event.anchor, values))
-            sizes[event.anchor] = _VALUES  # for an alias inside itself
+            open_collections.append((event.anchor, values))
+            sizes[event.anchor] = _MAX_VALUES  # for an alias inside itself
         elif isinstance(event, yaml.CollectionEndEvent):
-            anchor, before = begun.pop()
+            anchor, before = open_collections.pop()
             sizes[anchor] = values - before
         values += sizes.get(event.anchor, 1) if isinstance(event, yaml.AliasEvent) else 1
-        if len(begun) > userfiles.DEEPEST:
+        if len(open_collections) > userfiles.DEEPEST:
             raise userfiles.Unreadable(f"nested too deeply (more than {userfiles.DEEPEST} levels)")
-        if values > _VALUES:
+        if values > _MAX_VALUES:
             raise userfiles.Unreadable(
-                f"above the limit of {_VALUES:,} values, counting what its aliases repeat"
+                f"above the limit of {_MAX_VALUES:,} values, counting what its aliases repeat"
             )
 
 

@@ -28,8 +28,8 @@ class Condition:
     message: str = field(default="", compare=False)
 
     def __str__(self) -> str:
-        why = ": ".join(part for part in (self.reason, self.message) if part)
-        return f"{self.type}={self.status}" + (f" ({why})" if why else "")
+        detail = ": ".join(part for part in (self.reason, self.message) if part)
+        return f"{self.type}={self.status}" + (f" ({detail})" if detail else "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,7 +58,7 @@ class Node:
     @property
     def ipv4(self) -> tuple[str, ...]:
         """The node's internal IPv4 addresses."""
-        return tuple(each for each in self.internal_addresses if ":" not in each)
+        return tuple(address for address in self.internal_addresses if ":" not in address)
 
     def __str__(self) -> str:
         state = "Ready" if self.ready else f"not Ready, {self.reason}"
@@ -86,9 +86,9 @@ class Pod:
 
     def __str__(self) -> str:
         state = "Terminating" if self.terminating else "Ready" if self.ready else f"{self.phase}, not Ready"
-        why = f" ({self.reason})" if self.reason else ""
-        again = f", restarted {self.restarts} times" if self.restarts else ""
-        return f"{self.namespace}/{self.name} on {self.node or 'no node'}: {state}{why}{again}"
+        detail = f" ({self.reason})" if self.reason else ""
+        restart_note = f", restarted {self.restarts} times" if self.restarts else ""
+        return f"{self.namespace}/{self.name} on {self.node or 'no node'}: {state}{detail}{restart_note}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -156,103 +156,117 @@ class Service:
 
 def nodes(api: Api) -> tuple[Node, ...]:
     """Return all nodes, sorted by name."""
-    return tuple(sorted(map(_node, api.list("the nodes", "/api/v1/nodes")), key=lambda node: node.name))
+    return tuple(sorted(map(_parse_node, api.list("the nodes", "/api/v1/nodes")), key=lambda node: node.name))
 
 
 def pods(api: Api, namespace: str = "", selector: str = "") -> tuple[Pod, ...]:
     """Return the pods of a namespace ("": of all), sorted; `selector` is a label selector."""
     what = f"the pods of {namespace or 'all namespaces'}" + (f" with {selector}" if selector else "")
-    items = api.list(what, _path("/api/v1", namespace, "pods"), labelSelector=selector)
-    return tuple(sorted(map(_pod, items), key=lambda pod: (pod.namespace, pod.name)))
+    items = api.list(what, _build_path("/api/v1", namespace, "pods"), labelSelector=selector)
+    return tuple(sorted(map(_parse_pod, items), key=lambda pod: (pod.namespace, pod.name)))
 
 
 def services(api: Api, namespace: str = "") -> tuple[Service, ...]:
     """Return the services of a namespace ("": of all), sorted."""
     items = api.list(
-        f"the services of {namespace or 'all namespaces'}", _path("/api/v1", namespace, "services")
+        f"the services of {namespace or 'all namespaces'}", _build_path("/api/v1", namespace, "services")
     )
-    return tuple(sorted(map(_service, items), key=lambda one: (one.namespace, one.name)))
+    return tuple(sorted(map(_parse_service, items), key=lambda entry: (entry.namespace, entry.name)))
 
 
 def service(api: Api, namespace: str, name: str) -> Service | None:
     """Return one service; None if it does not exist."""
-    path = f"{_path('/api/v1', namespace, 'services')}/{name}"
-    found = api.get(f"service {namespace}/{name}", path, optional=True)
-    return None if found is None else _service(found)
+    path = f"{_build_path('/api/v1', namespace, 'services')}/{name}"
+    manifest = api.get(f"service {namespace}/{name}", path, optional=True)
+    return None if manifest is None else _parse_service(manifest)
 
 
 def workloads(api: Api, namespace: str = "") -> tuple[Workload, ...]:
     """Return the Deployments, DaemonSets and StatefulSets of a namespace ("": of all), sorted."""
-    where = namespace or "all namespaces"
-    found = [
-        _workload(kind, item)
+    scope = namespace or "all namespaces"
+    all_workloads = [
+        _parse_workload(kind, item)
         for kind, plural in _PLURAL.items()
-        for item in api.list(f"the {plural} of {where}", _path("/apis/apps/v1", namespace, plural))
+        for item in api.list(f"the {plural} of {scope}", _build_path("/apis/apps/v1", namespace, plural))
     ]
-    return tuple(sorted(found, key=lambda one: (one.namespace, one.kind, one.name)))
+    return tuple(
+        sorted(all_workloads, key=lambda workload: (workload.namespace, workload.kind, workload.name))
+    )
 
 
 def daemonset(api: Api, namespace: str, name: str) -> Workload | None:
     """Return one DaemonSet; None if it does not exist."""
-    return _one_workload(api, "DaemonSet", namespace, name)
+    return _get_workload(api, "DaemonSet", namespace, name)
 
 
 def deployment(api: Api, namespace: str, name: str) -> Workload | None:
     """Return one Deployment; None if it does not exist."""
-    return _one_workload(api, "Deployment", namespace, name)
+    return _get_workload(api, "Deployment", namespace, name)
 
 
 def statefulset(api: Api, namespace: str, name: str) -> Workload | None:
     """Return one StatefulSet; None if it does not exist."""
-    return _one_workload(api, "StatefulSet", namespace, name)
+    return _get_workload(api, "StatefulSet", namespace, name)
 
 
-def _one_workload(api: Api, kind: str, namespace: str, name: str) -> Workload | None:
-    path = f"{_path('/apis/apps/v1', namespace, _PLURAL[kind])}/{name}"
-    found = api.get(f"{kind} {namespace}/{name}", path, optional=True)
-    return None if found is None else _workload(kind, found)
+def _get_workload(api: Api, kind: str, namespace: str, name: str) -> Workload | None:
+    path = f"{_build_path('/apis/apps/v1', namespace, _PLURAL[kind])}/{name}"
+    manifest = api.get(f"{kind} {namespace}/{name}", path, optional=True)
+    return None if manifest is None else _parse_workload(kind, manifest)
 
 
-def _path(group: str, namespace: str, plural: str) -> str:
+def _build_path(group: str, namespace: str, plural: str) -> str:
     return f"{group}/namespaces/{namespace}/{plural}" if namespace else f"{group}/{plural}"
 
 
-def _conditions(item: JsonObject) -> tuple[Condition, ...]:
+def _parse_conditions(item: JsonObject) -> tuple[Condition, ...]:
     return tuple(
-        Condition(one["type"], one["status"], one.get("reason") or "", one.get("message") or "")
-        for one in sorted(parts(item, "status", "conditions"), key=lambda one: str(one["type"]))
+        Condition(
+            condition["type"],
+            condition["status"],
+            condition.get("reason") or "",
+            condition.get("message") or "",
+        )
+        for condition in sorted(
+            parts(item, "status", "conditions"), key=lambda condition: str(condition["type"])
+        )
     )
 
 
-def _node(item: JsonObject) -> Node:
-    spec, conditions = part(item, "spec"), _conditions(item)
-    ready = next((one for one in conditions if one.type == "Ready"), None)
+def _parse_node(item: JsonObject) -> Node:
+    spec, conditions = part(item, "spec"), _parse_conditions(item)
+    ready = next((condition for condition in conditions if condition.type == "Ready"), None)
     return Node(
         name=item["metadata"]["name"],
         ready=ready is not None and ready.status == "True",
         reason="no condition Ready" if ready is None else str(ready),
         internal_addresses=tuple(
-            one["address"] for one in parts(item, "status", "addresses") if one["type"] == "InternalIP"
+            address["address"]
+            for address in parts(item, "status", "addresses")
+            if address["type"] == "InternalIP"
         ),
-        roles=_roles(part(item, "metadata", "labels")),
+        roles=_parse_roles(part(item, "metadata", "labels")),
         kubelet_version=part(item, "status", "nodeInfo").get("kubeletVersion", ""),
         pod_cidr=min(spec.get("podCIDRs") or [spec.get("podCIDR", "")], key=lambda cidr: ":" in cidr),
         conditions=conditions,
         taints=tuple(
-            sorted(f"{one['key']}={one.get('value', '')}:{one['effect']}" for one in parts(spec, "taints"))
+            sorted(
+                f"{taint['key']}={taint.get('value', '')}:{taint['effect']}"
+                for taint in parts(spec, "taints")
+            )
         ),
         schedulable=not spec.get("unschedulable"),
         balanced=_EXCLUDED not in part(item, "metadata", "labels"),
     )
 
 
-def _pod(item: JsonObject) -> Pod:
+def _parse_pod(item: JsonObject) -> Pod:
     metadata, status = part(item, "metadata"), part(item, "status")
     containers = parts(status, "containerStatuses")
-    stuck = {
+    state_reasons = {
         str(reason)
-        for one in containers
-        for state in part(one, "state").values()
+        for container in containers
+        for state in part(container, "state").values()
         if (reason := state.get("reason")) and reason != "Completed"
     }
     started = status.get("startTime")
@@ -261,17 +275,19 @@ def _pod(item: JsonObject) -> Pod:
         namespace=metadata.get("namespace", ""),
         node=part(item, "spec").get("nodeName", ""),
         phase=status.get("phase", "Unknown"),
-        ready=any(one.type == "Ready" and one.status == "True" for one in _conditions(item)),
-        restarts=sum(one.get("restartCount", 0) for one in containers),
+        ready=any(
+            condition.type == "Ready" and condition.status == "True" for condition in _parse_conditions(item)
+        ),
+        restarts=sum(container.get("restartCount", 0) for container in containers),
         ip=status.get("podIP", ""),
         started=datetime.fromisoformat(started) if started else None,
-        reason=", ".join(sorted(stuck)) or status.get("reason", ""),
+        reason=", ".join(sorted(state_reasons)) or status.get("reason", ""),
         terminating="deletionTimestamp" in metadata,
-        sysctls=tuple(sorted(one["name"] for one in parts(item, "spec", "securityContext", "sysctls"))),
+        sysctls=tuple(sorted(sysctl["name"] for sysctl in parts(item, "spec", "securityContext", "sysctls"))),
     )
 
 
-def _workload(kind: str, item: JsonObject) -> Workload:
+def _parse_workload(kind: str, item: JsonObject) -> Workload:
     status = RolloutStatus(kind, item)
     surge = max(status.existing - status.desired, 0)
     return Workload(
@@ -279,7 +295,7 @@ def _workload(kind: str, item: JsonObject) -> Workload:
     )
 
 
-def _service(item: JsonObject) -> Service:
+def _parse_service(item: JsonObject) -> Service:
     metadata, spec = part(item, "metadata"), part(item, "spec")
     ingress = parts(item, "status", "loadBalancer", "ingress")
     return Service(
@@ -287,13 +303,13 @@ def _service(item: JsonObject) -> Service:
         namespace=metadata.get("namespace", ""),
         type=spec.get("type", ""),
         cluster_ip=spec.get("clusterIP", ""),
-        external_addresses=tuple(sorted(one.get("ip") or one.get("hostname", "") for one in ingress)),
+        external_addresses=tuple(sorted(entry.get("ip") or entry.get("hostname", "") for entry in ingress)),
         external_traffic_policy=spec.get("externalTrafficPolicy", ""),
-        ports=tuple(map(_port, parts(spec, "ports"))),
+        ports=tuple(map(_parse_port, parts(spec, "ports"))),
     )
 
 
-def _port(item: JsonObject) -> Port:
+def _parse_port(item: JsonObject) -> Port:
     return Port(
         port=item["port"],
         protocol=item.get("protocol", "TCP"),
@@ -303,6 +319,6 @@ def _port(item: JsonObject) -> Port:
     )
 
 
-def _roles(labels: JsonObject) -> frozenset[str]:
-    named = {key.removeprefix(_ROLE) for key in labels if key.startswith(_ROLE)}
-    return frozenset(named | ({labels.get("kubernetes.io/role", "")} & {"master", "control-plane"}))
+def _parse_roles(labels: JsonObject) -> frozenset[str]:
+    role_names = {key.removeprefix(_ROLE) for key in labels if key.startswith(_ROLE)}
+    return frozenset(role_names | ({labels.get("kubernetes.io/role", "")} & {"master", "control-plane"}))

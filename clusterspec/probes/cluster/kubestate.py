@@ -51,18 +51,18 @@ class NodeMetrics:
 def events(api: Api, namespace: str = "") -> tuple[Event, ...]:
     """Return the events of a namespace ("": of all), the oldest first. The API server deletes them after an hour."""
     path = f"/api/v1/namespaces/{namespace}/events" if namespace else "/api/v1/events"
-    found = map(_event, api.list(f"the events of {namespace or 'all namespaces'}", path))
-    return tuple(sorted(found, key=lambda event: event.last))
+    all_events = map(_parse_event, api.list(f"the events of {namespace or 'all namespaces'}", path))
+    return tuple(sorted(all_events, key=lambda event: event.last))
 
 
 def identity(api: Api) -> str:
     """Return the UID of the namespace kube-system, which is unique to a cluster; a rebuilt one has a new UID."""
     what = "the identity of the cluster"
-    found = api.get(what, "/api/v1/namespaces/kube-system") or {}
-    uid = part(found, "metadata").get("uid")
+    namespace = api.get(what, "/api/v1/namespaces/kube-system") or {}
+    uid = part(namespace, "metadata").get("uid")
     if not uid:
-        why = "the namespace kube-system has no UID in the response"
-        raise CannotObserve(what, api.vantage.name, why)
+        reason = "the namespace kube-system has no UID in the response"
+        raise CannotObserve(what, api.vantage.name, reason)
     return str(uid)
 
 
@@ -72,8 +72,8 @@ def lease_holder(api: Api, namespace: str, name: str) -> str | None:
     The lease of a dead holder stays; only a live one renews it.
     """
     path = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{name}"
-    found = api.get(f"lease {namespace}/{name}", path, optional=True)
-    return None if found is None else str(part(found, "spec").get("holderIdentity") or "")
+    lease = api.get(f"lease {namespace}/{name}", path, optional=True)
+    return None if lease is None else str(part(lease, "spec").get("holderIdentity") or "")
 
 
 def node_metrics(api: Api) -> tuple[NodeMetrics, ...]:
@@ -81,27 +81,27 @@ def node_metrics(api: Api) -> tuple[NodeMetrics, ...]:
 
     Raises CannotObserve also without a metrics-server (404, 503).
     """
-    found = api.list("the metrics of the nodes", "/apis/metrics.k8s.io/v1beta1/nodes")
-    return tuple(sorted(map(_node_metrics, found), key=lambda one: one.name))
+    items = api.list("the metrics of the nodes", "/apis/metrics.k8s.io/v1beta1/nodes")
+    return tuple(sorted(map(_parse_node_metrics, items), key=lambda metrics: metrics.name))
 
 
-def _node_metrics(item: JsonObject) -> NodeMetrics:
+def _parse_node_metrics(item: JsonObject) -> NodeMetrics:
     usage, measured = item["usage"], item.get("timestamp")
     return NodeMetrics(
         name=item["metadata"]["name"],
-        cpu_cores=float(_quantity(usage["cpu"])),
-        memory_bytes=int(_quantity(usage["memory"])),
+        cpu_cores=float(_parse_quantity(usage["cpu"])),
+        memory_bytes=int(_parse_quantity(usage["memory"])),
         measured=datetime.fromisoformat(measured) if measured else None,
     )
 
 
-def _quantity(text: str) -> Decimal:
+def _parse_quantity(text: str) -> Decimal:
     return cast("Any", kubernetes.utils).parse_quantity(text)
 
 
-def _event(item: JsonObject) -> Event:
-    series, about = part(item, "series"), part(item, "involvedObject")
-    when: str | None = (
+def _parse_event(item: JsonObject) -> Event:
+    series, involved_object = part(item, "series"), part(item, "involvedObject")
+    timestamp: str | None = (
         series.get("lastObservedTime")
         or item.get("lastTimestamp")
         or item.get("eventTime")
@@ -111,8 +111,8 @@ def _event(item: JsonObject) -> Event:
     return Event(
         type=item.get("type", ""),
         reason=item.get("reason", ""),
-        subject=f"{about.get('kind', '')}/{about.get('name', '')}",
+        subject=f"{involved_object.get('kind', '')}/{involved_object.get('name', '')}",
         message=item.get("message", ""),
         count=series.get("count") or item.get("count") or 1,
-        last=datetime.fromisoformat(when) if when else _NEVER,
+        last=datetime.fromisoformat(timestamp) if timestamp else _NEVER,
     )

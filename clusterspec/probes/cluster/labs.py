@@ -56,13 +56,13 @@ class Guard:
 
     def admit(self, vantage: Vantage) -> None:
         """Raise OutsideTheLab if the context belongs to a lab and the vantage point is outside that lab."""
-        lab = _lab_of(self.access)
-        if lab and not (_is_inside(vantage, lab) or _is_for_pods(self.access.server)):
+        lab = _identify_lab(self.access)
+        if lab and not (_is_inside(vantage, lab) or _is_in_cluster_url(self.access.server)):
             because = (
                 f'the context "{self.access.context}" of {self.access} leads to the lab {lab}, but this command is '
                 "outside its network. Its addresses may be those of a real cluster here, so nothing was sent to them"
             )
-            raise OutsideTheLab("the Kubernetes API", vantage.name, because, _way_into(lab))
+            raise OutsideTheLab("the Kubernetes API", vantage.name, because, _describe_lab_access(lab))
 
 
 def is_local_lab(identity: str) -> bool:
@@ -72,39 +72,39 @@ def is_local_lab(identity: str) -> bool:
     return False
 
 
-def _lab_of(access: Kubeconfig) -> str:
+def _identify_lab(access: Kubeconfig) -> str:
     """Return the lab's name, or "" for any other cluster. Malformed values are reported later, on use."""
     with contextlib.suppress(OSError, TypeError, ValueError):
         if authority := access.cluster.get("certificate-authority-data"):
-            return _issuing_lab(b64decode(authority)) or _unnamed_lab(b64decode(authority))
+            return _find_issuing_lab(b64decode(authority)) or _find_lab_by_ca(b64decode(authority))
         # With insecure-skip-tls-verify, only the user's certificate is left.
         if data := access.user.get("client-certificate-data"):
-            return _issuing_lab(b64decode(data))
+            return _find_issuing_lab(b64decode(data))
         if (file := access.user.get("client-certificate")) and Path(file).is_file():
-            return _issuing_lab(Path(file).read_bytes())
+            return _find_issuing_lab(Path(file).read_bytes())
     return ""
 
 
 @functools.lru_cache(maxsize=8)
-def _issuing_lab(pem: bytes) -> str:
+def _find_issuing_lab(pem: bytes) -> str:
     """Return the lab that issued all of these certificates. A bundle with another CA may be for a real cluster."""
-    labs = {_named(b64decode(each)) for each in _CERTIFICATE.findall(pem)}
+    labs = {_read_lab_name(b64decode(certificate)) for certificate in _CERTIFICATE.findall(pem)}
     return labs.pop() if len(labs) == 1 else ""
 
 
-def _named(der: bytes) -> str:
+def _read_lab_name(der: bytes) -> str:
     # The parser warns of some certificates of real clusters, such as those with the serial number 0.
     if ORGANIZATION.encode() not in der:
         return ""
     issuer = x509.load_der_x509_certificate(der).issuer
     organization, unit = (
-        " ".join(str(each.value) for each in issuer.get_attributes_for_oid(oid))
+        " ".join(str(attribute.value) for attribute in issuer.get_attributes_for_oid(oid))
         for oid in (NameOID.ORGANIZATION_NAME, NameOID.ORGANIZATIONAL_UNIT_NAME)
     )
     return unit if organization == ORGANIZATION and _NAME.fullmatch(unit) else ""
 
 
-def _unnamed_lab(authority: bytes) -> str:
+def _find_lab_by_ca(authority: bytes) -> str:
     """Find an existing lab by its CA file. CAs created by earlier releases do not contain the lab's name."""
     files = _HOME.glob("*/pki/shared/ca.crt")
     return next((file.parents[2].name for file in files if file.read_bytes() == authority), "")
@@ -118,11 +118,11 @@ def _is_inside(vantage: Vantage, lab: str) -> bool:
     if isinstance(vantage, LocalVantage) or (
         isinstance(vantage, ExecVantage) and "ssh" in vantage.prefix[:1]
     ):
-        return _in_its_namespace(lab) or _on_its_machine(lab) or _in_its_pod(lab)
+        return _is_in_lab_namespace(lab) or _is_on_lab_machine(lab) or _is_in_lab_pod(lab)
     return True  # such as a pod, which is reached by the API from a place that was admitted
 
 
-def _in_its_namespace(lab: str) -> bool:
+def _is_in_lab_namespace(lab: str) -> bool:
     return any(map(_is_own_network, _NETNS.glob(f"{lab}-*")))
 
 
@@ -133,7 +133,7 @@ def _is_own_network(namespace: Path) -> bool:
         return False
 
 
-def _on_its_machine(lab: str) -> bool:
+def _is_on_lab_machine(lab: str) -> bool:
     """Return whether this is a lab machine, which has its own /run and the lab's name in PID 1's environment."""
     try:
         variables = (_FIRST_PROCESS / "environ").read_bytes().split(b"\0")
@@ -142,22 +142,24 @@ def _on_its_machine(lab: str) -> bool:
     return f"CLUSTERSPEC_LAB={lab}".encode() in variables and _is_own_network(_FIRST_PROCESS / "ns/net")
 
 
-def _in_its_pod(lab: str) -> bool:
+def _is_in_lab_pod(lab: str) -> bool:
     try:
-        return _issuing_lab(_POD_AUTHORITY.read_bytes()) == lab
+        return _find_issuing_lab(_POD_AUTHORITY.read_bytes()) == lab
     except (OSError, ValueError):
         return False
 
 
-def _is_for_pods(server: str) -> bool:
+def _is_in_cluster_url(server: str) -> bool:
     """Return whether a URL is the in-cluster address of the API server."""
     return bool(_IN_CLUSTER.fullmatch(server))
 
 
-def _way_into(lab: str) -> str:
-    other = "for another cluster, choose its kubeconfig and context"
+def _describe_lab_access(lab: str) -> str:
+    alternative = "for another cluster, choose its kubeconfig and context"
     if not os.path.lexists(_NETNS / f"{lab}-workstation"):
-        return f"the lab is not running here: `clusterspec lab up` starts one, with a new kubeconfig; {other}"
+        return f"the lab is not running here: `clusterspec lab up` starts one, with a new kubeconfig; {alternative}"
     script = _HOME / lab / "workstation"
     shell = f"CLUSTERSPEC_LAB_NAME={lab} clusterspec lab shell workstation"
-    return f"run it inside, as root: `{script if os.access(script, os.F_OK) else shell} COMMAND`; {other}"
+    return (
+        f"run it inside, as root: `{script if os.access(script, os.F_OK) else shell} COMMAND`; {alternative}"
+    )

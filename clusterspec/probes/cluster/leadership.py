@@ -34,10 +34,10 @@ def of(api: Api, component: str, namespace: str = "kube-system") -> Leadership |
     Raises CannotObserve as every reader of `probes.kubernetes`.
     """
     path = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{component}"
-    found = api.get(f"lease {namespace}/{component}", path, optional=True)
-    if found is None:
+    lease = api.get(f"lease {namespace}/{component}", path, optional=True)
+    if lease is None:
         return None
-    spec = found.get("spec", {})
+    spec = lease.get("spec", {})
     renewed = spec.get("renewTime")
     return Leadership(
         str(spec.get("holderIdentity") or ""), datetime.fromisoformat(renewed) if renewed else None

@@ -38,29 +38,31 @@ class ListCache:
 
         whole: lists a collection without a selector. If it raises CannotObserve, the error is cached too.
         """
-        asked = COLLECTION.fullmatch(path)
+        match = COLLECTION.fullmatch(path)
         is_selected = selectors.of_request(query.get("labelSelector", ""), query.get("fieldSelector", ""))
-        if not asked or not is_selected or query.keys() - {"labelSelector", "fieldSelector"}:
+        if not match or not is_selected or query.keys() - {"labelSelector", "fieldSelector"}:
             return None
-        namespace, plural = asked["namespace"], asked["plural"]
+        namespace, plural = match["namespace"], match["plural"]
         if plural == "secrets" or (self._only and plural not in self._only):
             return None
-        wide = f"{asked['group']}/{plural}" if namespace and not self._namespace else path
-        found = self._once(wide, whole)
-        if isinstance(found, CannotObserve):
+        cache_path = f"{match['group']}/{plural}" if namespace and not self._namespace else path
+        cached = self._get_or_load(cache_path, whole)
+        if isinstance(cached, CannotObserve):
             # A role may permit one namespace, or one name.
-            if found.because.startswith("forbidden") and (wide != path or query.get("fieldSelector")):
+            if cached.because.startswith("forbidden") and (cache_path != path or query.get("fieldSelector")):
                 return None
-            raise CannotObserve(found.what, found.vantage, found.because)
-        items = (item for item in found if namespace in {None, namespace_of(item)} and is_selected(item))
+            raise CannotObserve(cached.what, cached.vantage, cached.because)
+        items = (item for item in cached if namespace in {None, namespace_of(item)} and is_selected(item))
         return json.loads(
             json.dumps([{"metadata": item["metadata"]} if metadata else item for item in items])
         )
 
-    def _once(self, path: str, whole: Callable[[str], list[JsonObject]]) -> list[JsonObject] | CannotObserve:
+    def _get_or_load(
+        self, path: str, whole: Callable[[str], list[JsonObject]]
+    ) -> list[JsonObject] | CannotObserve:
         with self._lock:
-            turn = self._path_locks[path]
-        with turn:
+            path_lock = self._path_locks[path]
+        with path_lock:
             if path not in self._lists:
                 try:
                     self._lists[path] = whole(path)

@@ -20,11 +20,13 @@ from clusterspec.probes.workloads import rollouts
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api, JsonObject
 
-_RESTLESS = frozenset({"events", "leases", "endpoints", "endpointslices", "componentstatuses", "bindings"})
+_VOLATILE_RESOURCES = frozenset(
+    {"events", "leases", "endpoints", "endpointslices", "componentstatuses", "bindings"}
+)
 _COMPUTED = "events.k8s.io"
 AT_ONCE = 8
 """The maximum number of concurrent requests, so that listing every kind does not overload the API server."""
-_OWN_TIME = ("resourceVersion", "managedFields", "generation")
+_VOLATILE_METADATA = ("resourceVersion", "managedFields", "generation")
 _GITOPS = ("argocd.argoproj.io", "fluxcd.io")
 """Domains of the labels by which GitOps tools mark their objects."""
 _HEARTBEATS = ("control-plane.alpha.kubernetes.io/leader",)
@@ -99,20 +101,24 @@ def everything(api: Api) -> Mapping[str, Object]:
         CannotObserve: also when a single kind could not be listed.
 
     """
-    seen: list[Object] = []
+    summaries: list[Object] = []
     owners: dict[str, frozenset[str]] = {}
-    runs: set[str] = set()
+    cron_run_uids: set[str] = set()
     for kind, item in items(api):
-        one, owned = _object(item, kind), parts(item, "metadata", "ownerReferences")
-        seen.append(one)
-        owners[one.key] = frozenset(each.get("uid", "") for each in owned)
-        if any(each.get("kind") == "CronJob" for each in owned):
-            runs.add(one.uid)
-    found = {one.key: one for one in seen if one.uid not in runs and runs.isdisjoint(owners[one.key])}
-    if not found:
-        what, why = "the objects of the cluster", "the API lists no object of any kind"
-        raise CannotObserve(what, api.vantage.name, why)
-    return found
+        summary, owner_references = _summarize_object(item, kind), parts(item, "metadata", "ownerReferences")
+        summaries.append(summary)
+        owners[summary.key] = frozenset(owner.get("uid", "") for owner in owner_references)
+        if any(owner.get("kind") == "CronJob" for owner in owner_references):
+            cron_run_uids.add(summary.uid)
+    objects_by_key = {
+        summary.key: summary
+        for summary in summaries
+        if summary.uid not in cron_run_uids and cron_run_uids.isdisjoint(owners[summary.key])
+    }
+    if not objects_by_key:
+        what, reason = "the objects of the cluster", "the API lists no object of any kind"
+        raise CannotObserve(what, api.vantage.name, reason)
+    return objects_by_key
 
 
 def items(api: Api, only: Container[str] | None = None) -> Iterator[tuple[str, JsonObject]]:
@@ -130,14 +136,14 @@ def items(api: Api, only: Container[str] | None = None) -> Iterator[tuple[str, J
 
 def changes(before: Mapping[str, Object], after: Mapping[str, Object]) -> Changes:
     """Return the differences between two observations of one cluster."""
-    both = sorted(before.keys() & after.keys())
+    common_keys = sorted(before.keys() & after.keys())
     return Changes(
         created=tuple(sorted(after.keys() - before.keys())),
         deleted=tuple(sorted(before.keys() - after.keys())),
-        replaced=tuple(key for key in both if before[key].uid != after[key].uid),
+        replaced=tuple(key for key in common_keys if before[key].uid != after[key].uid),
         changed=tuple(
             key
-            for key in both
+            for key in common_keys
             if before[key].uid == after[key].uid and before[key].content != after[key].content
         ),
     )
@@ -145,23 +151,23 @@ def changes(before: Mapping[str, Object], after: Mapping[str, Object]) -> Change
 
 def kinds(api: Api, only: str | None = None) -> list[Kind]:
     """Return all kinds that etcd holds and that can be listed. only: of this API group. Raises CannotObserve."""
-    computed = {_COMPUTED, *(each.group for each in rollouts.api_services(api))}
+    computed = {_COMPUTED, *(api_service.group for api_service in rollouts.api_services(api))}
     paths = [
         path
-        for group, every in versions(api).items()
+        for group, version_paths in versions(api).items()
         if group not in computed and only in {None, group}
-        for path in every
+        for path in version_paths
     ]
     with api.burst:
         served = at_once(
             lambda path: parts(api.get(f"the kinds of {path}", path) or {}, "resources"), paths, most=AT_ONCE
         )
-    found: dict[tuple[str, str], Kind] = {}
-    for path, kind in ((path, kind) for path, every in served.items() for kind in every):
-        if "/" not in kind["name"] and "list" in kind["verbs"] and kind["name"] not in _RESTLESS:
-            one = Kind(path, kind["name"], kind.get("kind", kind["name"]))
-            found.setdefault((path.rpartition("/")[0], one.plural), one)
-    return list(found.values())
+    kinds_by_key: dict[tuple[str, str], Kind] = {}
+    for path, kind in ((path, kind) for path, resources in served.items() for kind in resources):
+        if "/" not in kind["name"] and "list" in kind["verbs"] and kind["name"] not in _VOLATILE_RESOURCES:
+            listable_kind = Kind(path, kind["name"], kind.get("kind", kind["name"]))
+            kinds_by_key.setdefault((path.rpartition("/")[0], listable_kind.plural), listable_kind)
+    return list(kinds_by_key.values())
 
 
 def versions(api: Api) -> Mapping[str, tuple[str, ...]]:
@@ -170,17 +176,19 @@ def versions(api: Api) -> Mapping[str, tuple[str, ...]]:
     No version needs to have every kind of its group: MetalLB's preferred one has no IPAddressPool.
     """
     groups = parts(api.get("the API groups", "/apis") or {}, "groups")
-    found = {one["name"]: (part(one, "preferredVersion"), *parts(one, "versions")) for one in groups}
+    versions_by_group = {
+        group["name"]: (part(group, "preferredVersion"), *parts(group, "versions")) for group in groups
+    }
     return {
         "": ("/api/v1",),
         **{
-            name: tuple(dict.fromkeys(f"/apis/{each['groupVersion']}" for each in every))
-            for name, every in found.items()
+            name: tuple(dict.fromkeys(f"/apis/{version['groupVersion']}" for version in group_versions))
+            for name, group_versions in versions_by_group.items()
         },
     }
 
 
-def _object(item: JsonObject, kind: str) -> Object:
+def _summarize_object(item: JsonObject, kind: str) -> Object:
     metadata = item["metadata"]
     return Object(
         kind=kind,
@@ -189,20 +197,22 @@ def _object(item: JsonObject, kind: str) -> Object:
         uid=metadata.get("uid", ""),
         content=_digest(item),
         generation=metadata.get("generation", 0),
-        labels={**(metadata.get("labels") or {}), **_tracked(metadata)},
+        labels={**(metadata.get("labels") or {}), **_get_gitops_annotations(metadata)},
     )
 
 
-def _tracked(metadata: JsonObject) -> dict[str, str]:
+def _get_gitops_annotations(metadata: JsonObject) -> dict[str, str]:
     """Return the annotations by which GitOps tools mark their objects: Argo CD 3 uses no label by default."""
-    notes: dict[str, str] = metadata.get("annotations") or {}
-    return {key: value for key, value in notes.items() if key.partition("/")[0].endswith(_GITOPS)}
+    annotation_values: dict[str, str] = metadata.get("annotations") or {}
+    return {key: value for key, value in annotation_values.items() if key.partition("/")[0].endswith(_GITOPS)}
 
 
 def _digest(item: JsonObject) -> str:
-    metadata = {key: value for key, value in item["metadata"].items() if key not in _OWN_TIME}
-    notes = part(metadata, "annotations")
-    metadata["annotations"] = {key: value for key, value in notes.items() if key not in _HEARTBEATS}
-    wanted: dict[str, Any] = {key: value for key, value in item.items() if key != "status"}
-    text = json.dumps({**wanted, "metadata": metadata}, sort_keys=True)
+    metadata = {key: value for key, value in item["metadata"].items() if key not in _VOLATILE_METADATA}
+    annotation_values = part(metadata, "annotations")
+    metadata["annotations"] = {
+        key: value for key, value in annotation_values.items() if key not in _HEARTBEATS
+    }
+    without_status: dict[str, Any] = {key: value for key, value in item.items() if key != "status"}
+    text = json.dumps({**without_status, "metadata": metadata}, sort_keys=True)
     return hashlib.sha256(text.encode()).hexdigest()

@@ -24,84 +24,90 @@ _IDENTIFICATION = "ak-stage-identification input[name=uidField]"
 _PASSWORD = "ak-stage-password input[name=password]"  # noqa: S105 - where it is typed
 _CONSENT = "ak-stage-consent button[type=submit]"
 _STAY = "ak-stage-user-login button[type=submit]"
-_COMPLAINTS = ".pf-m-error, .pf-c-alert.pf-m-danger .pf-c-alert__title, ak-form-element .pf-m-error"
+_ERROR_MESSAGES = ".pf-m-error, .pf-c-alert.pf-m-danger .pf-c-alert__title, ak-form-element .pf-m-error"
 _DENIED = (
     "ak-stage-access-denied ak-empty-state span, ak-stage-access-denied p, "
     ".pf-c-login__main-body p:has(.pf-icon-error-circle-o)"
 )
 _FLOWS = ("/if/flow/", "/application/o/authorize", "/flows/")
-_LOOK = 250.0
+_POLL_MILLISECONDS = 250.0
 """Milliseconds between checks for a redirect, which no element of the page shows."""
 
 
 def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | Stuck:
     """See `Provider.sign_in`."""
-    provider, asked, done = host_of(page.url), False, set[str]()
-    if not _here(page, provider):
+    provider, asked, completed_stages = host_of(page.url), False, set[str]()
+    if not _is_in_flow(page, provider):
         return SignedIn(asked=False)
     deadline = time.monotonic() + SECONDS
     while time.monotonic() < deadline:
-        found = _next(page, provider, done)
-        if found == "gone":
+        stage = _detect_next_stage(page, provider, completed_stages)
+        if stage == "gone":
             return SignedIn(asked=asked)
-        if found == "refused":
-            return Refused("the identity provider", _words(page))
-        if found == _IDENTIFICATION:
-            asked = _identify(page, username, password) or asked
-        elif found == _PASSWORD:
+        if stage == "refused":
+            return Refused("the identity provider", _read_error_message(page))
+        if stage == _IDENTIFICATION:
+            asked = _submit_identification(page, username, password) or asked
+        elif stage == _PASSWORD:
             asked = True
             page.locator(_PASSWORD).first.fill(password)
             page.locator(_PASSWORD).first.press("Enter")
-        elif found:
-            page.locator(found).first.click()
-        done.add(found)
+        elif stage:
+            page.locator(stage).first.click()
+        completed_stages.add(stage)
     return Stuck(place(page.url), page.title(), f"authentik's flow did not end within {SECONDS:g} s")
 
 
-def _identify(page: Page, username: str, password: str) -> bool:
+def _submit_identification(page: Page, username: str, password: str) -> bool:
     """Fill the first stage; return whether it asked for the password too."""
     page.locator(_IDENTIFICATION).first.fill(username)
-    together = page.locator("ak-stage-identification input[name=password]")
-    both = together.count() > 0
-    if both:
-        together.first.fill(password)
+    password_input = page.locator("ak-stage-identification input[name=password]")
+    has_password = password_input.count() > 0
+    if has_password:
+        password_input.first.fill(password)
     page.locator(_IDENTIFICATION).first.press("Enter")
-    return both
+    return has_password
 
 
-def _next(page: Page, provider: str, done: set[str]) -> str:
-    """Return the next stage that is not in `done`; "refused", "gone" after a redirect, or "" for nothing yet."""
-    stages = [one for one in (_PASSWORD, _CONSENT, _STAY, _IDENTIFICATION) if one not in done]
-    if not _here(page, provider):
+def _detect_next_stage(page: Page, provider: str, completed_stages: set[str]) -> str:
+    """Return the next stage that is not in `completed_stages`; "refused", "gone" after a redirect, or "" for nothing yet."""
+    stages = [
+        selector
+        for selector in (_PASSWORD, _CONSENT, _STAY, _IDENTIFICATION)
+        if selector not in completed_stages
+    ]
+    if not _is_in_flow(page, provider):
         return "gone"
     try:
-        _shown(page, ", ".join((*stages, _COMPLAINTS, _DENIED))).first.wait_for(timeout=_LOOK)
+        _locate_visible(page, ", ".join((*stages, _ERROR_MESSAGES, _DENIED))).first.wait_for(
+            timeout=_POLL_MILLISECONDS
+        )
     except BrowserTimedOut:
-        return "" if _here(page, provider) else "gone"
-    if _shown(page, f"{_COMPLAINTS}, {_DENIED}").count():
+        return "" if _is_in_flow(page, provider) else "gone"
+    if _locate_visible(page, f"{_ERROR_MESSAGES}, {_DENIED}").count():
         return "refused"
-    return next((one for one in stages if _shown(page, one).count()), "")
+    return next((selector for selector in stages if _locate_visible(page, selector).count()), "")
 
 
-def _shown(page: Page, selector: str) -> Locator:
+def _locate_visible(page: Page, selector: str) -> Locator:
     return page.locator(selector).filter(visible=True)
 
 
-def _here(page: Page, provider: str) -> bool:
+def _is_in_flow(page: Page, provider: str) -> bool:
     return not page.is_closed() and host_of(page.url) == provider and any(part in page.url for part in _FLOWS)
 
 
-def _words(page: Page) -> str:
-    denied = _shown(page, _DENIED)
-    said = (denied if denied.count() else _shown(page, _COMPLAINTS)).all_inner_texts()
-    return " ".join(" ".join(dict.fromkeys(said)).split())
+def _read_error_message(page: Page) -> str:
+    denied = _locate_visible(page, _DENIED)
+    messages = (denied if denied.count() else _locate_visible(page, _ERROR_MESSAGES)).all_inner_texts()
+    return " ".join(" ".join(dict.fromkeys(messages)).split())
 
 
 def asks(page: Page) -> bool:
     """See `Provider.asks`."""
     if not any(part in page.url for part in _FLOWS):
         return False
-    _shown(page, f"{_IDENTIFICATION}, {_PASSWORD}").first.wait_for()
+    _locate_visible(page, f"{_IDENTIFICATION}, {_PASSWORD}").first.wait_for()
     return True
 
 
@@ -113,7 +119,7 @@ def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
     """
     del client_id, back
     base = issuer.partition("/application/")[0]
-    answer = page.goto(f"{base}/flows/-/default/invalidation/", wait_until="domcontentloaded")
-    flow = answer.url if answer else page.url
+    response = page.goto(f"{base}/flows/-/default/invalidation/", wait_until="domcontentloaded")
+    flow = response.url if response else page.url
     # The page is a shell: its script runs the flow, and then opens another page.
     page.wait_for_url(lambda url: urlsplit(url).path != urlsplit(flow).path, wait_until="commit")

@@ -15,23 +15,23 @@ from clusterspec.probes.browser.session import BrowserError, host_of, place
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
-_COMPLAINTS = (
+_ERROR_MESSAGES = (
     "#input-error, #input-error-username, #input-error-password, .kc-feedback-text, .pf-v5-c-alert__title, "
     "#kc-error-message .instruction, .alert-error"
 )
 _PASSWORD = "#password"  # noqa: S105 - where it is typed
 _TRIES = 2
 _CONFIRM = "#kc-logout"
-_HERE = "/realms/"
+_REALM_PATH = "/realms/"
 
 
 def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | Stuck:
     """See `Provider.sign_in`."""
-    if _HERE not in page.url:
+    if _REALM_PATH not in page.url:
         return SignedIn(asked=False)
     provider = host_of(page.url)
     if page.locator(_PASSWORD).count() == 0:
-        return _judged(page)
+        return _read_failure(page)
     # Retry if the form reappears empty and without an error. The Vault UI may open its popup a second time while the
     # form is being filled.
     for _ in range(_TRIES):
@@ -41,11 +41,11 @@ def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | St
             # A window that the application opened for the login closes after it.
             if not page.is_closed():
                 raise
-        if page.is_closed() or host_of(page.url) != provider or _HERE not in page.url:
+        if page.is_closed() or host_of(page.url) != provider or _REALM_PATH not in page.url:
             return SignedIn(asked=True)
-        if page.locator(_PASSWORD).count() == 0 or page.locator(_COMPLAINTS).count():
+        if page.locator(_PASSWORD).count() == 0 or page.locator(_ERROR_MESSAGES).count():
             break
-    return _judged(page)
+    return _read_failure(page)
 
 
 def _submit(page: Page, username: str, password: str) -> None:
@@ -59,31 +59,31 @@ def _submit(page: Page, username: str, password: str) -> None:
         page.locator(_PASSWORD).press("Enter", no_wait_after=True)
 
 
-def _judged(page: Page) -> Refused | Stuck:
+def _read_failure(page: Page) -> Refused | Stuck:
     """Return the error that a Keycloak page shows, or `Stuck` if it shows none."""
-    said = [text.strip() for text in page.locator(_COMPLAINTS).all_inner_texts() if text.strip()]
-    if said:
-        return Refused("the identity provider", " ".join(dict.fromkeys(said)))
+    messages = [text.strip() for text in page.locator(_ERROR_MESSAGES).all_inner_texts() if text.strip()]
+    if messages:
+        return Refused("the identity provider", " ".join(dict.fromkeys(messages)))
     return Stuck(place(page.url), page.title(), "Keycloak shows neither a login form nor an error message")
 
 
 def asks(page: Page) -> bool:
     """See `Provider.asks`."""
-    return _HERE in page.url and page.locator(_PASSWORD).count() > 0
+    return _REALM_PATH in page.url and page.locator(_PASSWORD).count() > 0
 
 
 def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
     """See `Provider.sign_out`."""
-    if not _confirmed(page):
+    if not _confirm_logout(page):
         query = urlencode({"client_id": client_id, "post_logout_redirect_uri": back})
         page.goto(f"{issuer}/protocol/openid-connect/logout?{query}", wait_until="domcontentloaded")
-        _confirmed(page)
+        _confirm_logout(page)
 
 
-def _confirmed(page: Page) -> bool:
+def _confirm_logout(page: Page) -> bool:
     """Confirm the end of the session if the page asks; return whether it asked."""
     button = page.locator(_CONFIRM)
-    if _HERE not in page.url or button.count() == 0:
+    if _REALM_PATH not in page.url or button.count() == 0:
         return False
     with page.expect_navigation(wait_until="domcontentloaded"):
         button.click(no_wait_after=True)
