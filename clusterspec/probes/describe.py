@@ -1,4 +1,4 @@
-"""Observations as text."""
+"""Format observations as readable text."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.findings.ref import Ref
 
 
 def describe(value: object, limit: int = 2000) -> str:
-    """Return a value as readable text, with the `str` of each element, cut at `limit` characters."""
+    """Return a value as readable text, with the `str` of each element, truncated to `limit` characters."""
     text = _text(value)
     return text if len(text) <= limit else f"{text[: limit - 4]} ..."
 

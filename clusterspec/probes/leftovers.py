@@ -1,4 +1,4 @@
-"""The remains of a lab on this machine: processes, namespaces, mounts and files. Needs root to see everything."""
+"""Find the processes, namespaces, mounts and files that a lab left on this machine. Needs root to see them all."""
 
 from __future__ import annotations
 
@@ -121,7 +121,7 @@ def leftovers(
 
 
 class _Look:
-    """One search; its methods add to `unreadable`."""
+    """Scans for a lab's leftovers and collects read errors in `unreadable`."""
 
     def __init__(self, lab: str, state: Path, proc: Path, netns: Path, vantage: Vantage) -> None:
         self.lab = lab

@@ -31,24 +31,24 @@ class File:
 
     def __init__(self, name: str, content: bytes) -> None:
         self._name = name
-        self._held = file(name, content) if available() else _Pipe(content)
-        self.path = self._held.path if isinstance(self._held, _Pipe) else path(self._held)
+        self._backing = file(name, content) if available() else _Pipe(content)
+        self.path = self._backing.path if isinstance(self._backing, _Pipe) else path(self._backing)
 
     def replace(self, content: bytes) -> None:
-        """Change the content; a reader gets the old or the new one whole."""
-        if isinstance(self._held, _Pipe):
-            self._held.content = content
+        """Replace the content atomically."""
+        if isinstance(self._backing, _Pipe):
+            self._backing.content = content
         else:
             new = file(self._name, content)
-            os.dup2(new, self._held, inheritable=False)
+            os.dup2(new, self._backing, inheritable=False)
             os.close(new)
 
     def close(self) -> None:
         """Free the memory; the path no longer exists."""
-        if isinstance(self._held, _Pipe):
-            self._held.close()
+        if isinstance(self._backing, _Pipe):
+            self._backing.close()
         else:
-            os.close(self._held)
+            os.close(self._backing)
 
 
 @functools.cache
@@ -84,14 +84,14 @@ def read(place: Path) -> bytes:
         return place.read_bytes()
     with (place.parent / "reading").open("a") as turn:
         fcntl.flock(turn, fcntl.LOCK_EX)
-        # Without its process, nobody would ever write into the pipe.
+        # Fail if the owning process has exited, because the read would block forever.
         os.kill(_owner(place.parent), 0)
         return place.read_bytes()
 
 
 @contextlib.contextmanager
 def unshared(words: Sequence[str]) -> Generator[list[str]]:
-    """Yield a command's words with pipes of its own: two readers of one pipe would each get a part."""
+    """Yield a command line that uses private copies of the pipes. Two readers of one pipe would split its data."""
     own = list(words)
     with contextlib.ExitStack() as stack:
         for name, pipe in tuple(_pipes.items()):

@@ -1,4 +1,4 @@
-"""The conditions of an object of any kind, also of a custom resource."""
+"""Read the conditions of any Kubernetes object, including custom resources."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ class Served:
 
     @property
     def version(self) -> str:
-        """As its objects state it: "apps/v1"."""
+        """The apiVersion of the kind's objects, such as "apps/v1"."""
         return self.path.split("/", 2)[2]
 
     @property
     def name(self) -> str:
-        """The kind as a `Ref` has it."""
+        """The name of the kind as used in a `Ref`."""
         return kind_of(self.kind, self.version)
 
     def collection(self, namespace: str = "") -> str:
@@ -53,7 +53,7 @@ class Resource:
     outdated: frozenset[str] = frozenset()
 
     def meets(self, condition: str) -> bool:
-        """Whether a condition is true of its present specification; of a route, for each of its parents."""
+        """Return whether a condition is True for the current generation and, for a route, for every parent."""
         statuses = {stated.status for stated in self.conditions if stated.type == condition}
         return statuses == {"True"} and condition not in self.outdated
 
@@ -92,7 +92,7 @@ def served(api: Api, name: str) -> tuple[Served, ...]:
                 found.setdefault(group, Served(kind, group, path, each["name"], bool(each.get("namespaced"))))
     if not found and (errors := [each for each in answers.values() if isinstance(each, CannotObserve)]):
         raise errors[0]
-    # As for kubectl, the core group has the first claim: a Pod or a Service is never that of another.
+    # As in kubectl, the core group takes precedence: "Service" never means another group's kind.
     return (found[""],) if "" in found else tuple(found.values())
 
 

@@ -1,7 +1,7 @@
-"""The rights that requests to the API server need, as RBAC names them.
+"""Record the RBAC permissions that requests to the API server need.
 
-`kubeapi.Api` adds those of each request, and what starts kubectl adds those of kubectl. The record of a run has
-them for each scenario, so that roles are derived from what scenarios did.
+`kubeapi.Api` records the permissions of each request, and callers of kubectl record kubectl's. The run record stores
+them per scenario, so that roles can be derived from the actual requests.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _ACCOUNT = "system:serviceaccount:"
 
 @dataclass(frozen=True, slots=True, order=True)
 class Right:
-    """A right. resource: "pods/exec", "deployments.apps", or a path that is no resource: "/readyz".
+    """An RBAC permission. resource: "pods/exec", "deployments.apps", or a non-resource URL: "/readyz".
 
     namespace: "" for the whole cluster; name: "" for all objects.
     """
@@ -34,7 +34,7 @@ class Right:
     name: str = ""
 
     def without_names(self, credentials: Mapping[tuple[str, str], str]) -> str:
-        """Return it as text: "list pods", "get deployments.apps in *", "get secrets in credentials.vault-root".
+        """Format as text: "list pods", "get deployments.apps in *", "get secrets in credentials.vault-root".
 
         "*" is some namespace. credentials: the inventory's names of Secrets, by namespace and name.
         """
@@ -47,19 +47,19 @@ _needed: set[Right] = set()
 
 
 def need(*rights: Right) -> None:
-    """Add rights that the following request needs."""
+    """Record permissions that the next request needs."""
     _needed.update(rights)
 
 
 def taken() -> frozenset[Right]:
-    """Return the rights that this process needed since the last call."""
+    """Return and clear the permissions that this process has recorded."""
     found = frozenset(_needed)
     _needed.difference_update(found)
     return found
 
 
 def need_exec(namespace: str) -> None:
-    """Add the rights of `kubectl exec`: it opens a WebSocket (get), or else uses SPDY (create)."""
+    """Record the permissions for `kubectl exec`: it opens a WebSocket (get), or else uses SPDY (create)."""
     need(
         Right("get", "pods", namespace),
         *(Right(verb, "pods/exec", namespace) for verb in ("create", "get")),
@@ -67,9 +67,9 @@ def need_exec(namespace: str) -> None:
 
 
 def of_request(method: str, path: str, headers: Mapping[str, str]) -> Iterator[Right]:
-    """Yield the rights that a request needs.
+    """Yield the permissions that a request needs.
 
-    As another identity, that identity needs the right, and the operator the one to impersonate it.
+    For an impersonated request, the operator only needs permission to impersonate.
     """
     if user := headers.get("Impersonate-User"):
         account = user.startswith(_ACCOUNT)
@@ -83,13 +83,13 @@ def of_request(method: str, path: str, headers: Mapping[str, str]) -> Iterator[R
         yield Right(method.lower(), place)
         return
     resource, namespace, name = found
-    yield Right(_verb(method, query, one=bool(name)), resource, namespace, name)
+    yield Right(_verb(method, query, has_name=bool(name)), resource, namespace, name)
     if headers.get("Content-Type") == APPLY:
         yield Right("create", resource, namespace, name)  # it creates an object that does not exist
 
 
 def _resource(path: str) -> tuple[str, str, str] | None:
-    """Return the resource of a path, its namespace and its name; None if the path is no resource."""
+    """Return the resource, namespace and name in a path, or None for a non-resource URL."""
     words = path.strip("/").split("/")
     group, rest = ("", words[2:]) if words[0] == "api" else (".".join(words[1:2]), words[3:])
     if words[0] not in {"api", "apis"} or not rest:
@@ -101,10 +101,10 @@ def _resource(path: str) -> tuple[str, str, str] | None:
     return f"{plural}{group and f'.{group}'}{inner and f'/{inner}'}", namespace, name
 
 
-def _verb(method: str, query: str, *, one: bool) -> str:
+def _verb(method: str, query: str, *, has_name: bool) -> str:
     if method == "GET":
         watches = parse_qs(query).get("watch", ["false"])[0] in {"1", "true"}
-        return "watch" if watches else "get" if one else "list"
+        return "watch" if watches else "get" if has_name else "list"
     if method == "DELETE":
-        return "delete" if one else "deletecollection"
+        return "delete" if has_name else "deletecollection"
     return _VERBS[method]

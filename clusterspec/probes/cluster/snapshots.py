@@ -1,4 +1,4 @@
-"""A snapshot of a few kinds, with all values: for a scenario that needs fresh objects, or what `health` removes."""
+"""Take an unredacted snapshot of selected kinds, for scenarios that need fresh data or fields that `health` strips."""
 
 from __future__ import annotations
 
@@ -73,9 +73,9 @@ _SELECTORS = {"Secret": {"fieldSelector": "type!=helm.sh/release.v1"}}
 
 
 def take(api: Api, *kinds: str) -> Objects:
-    """Return the objects of these kinds, without those of scenarios, by one list of each and no other request.
+    """List each kind once and return its objects, excluding objects that scenarios created.
 
-    A custom kind that the cluster lacks has no objects. Raises CannotObserve.
+    A custom kind whose CRD is not installed has no objects. Raises CannotObserve.
     """
     items = [item for kind in kinds for item in _listed(api, kind) if not is_ours(item)]
     return Objects(items, datetime.now(UTC), dict.fromkeys(kinds, (EVERYWHERE,)))
@@ -85,7 +85,7 @@ def _listed(api: Api, kind: str) -> list[JsonObject]:
     try:
         found = api.list(f"every {kind}", _PATHS[kind], **cast("Any", _SELECTORS.get(kind, {})))
     except CannotObserve as error:
-        # Every API server has its own kinds, so a 404 for one of them is the answer of something else.
+        # Built-in kinds always exist, so a 404 for one did not come from an API server.
         if kind not in _CUSTOM or not error.because.startswith("not found"):
             raise
         return []
@@ -93,12 +93,12 @@ def _listed(api: Api, kind: str) -> list[JsonObject]:
 
 
 def take_what_is_served(api: Api, kinds: Mapping[str, Collection[str]]) -> Objects:
-    """As `take` for a cluster of which nothing is known: in any version, and a list that fails is only `unread`.
+    """Take a snapshot in whichever API versions the cluster serves. Failed lists are recorded in `unread`.
 
-    kinds: by API group. Raises CannotObserve if the API does not answer.
+    kinds: kind names by API group. Raises CannotObserve if the API does not respond.
     """
 
-    def listed(kind: Served) -> list[JsonObject] | CannotObserve:
+    def try_list(kind: Served) -> list[JsonObject] | CannotObserve:
         try:
             found = api.list(f"the {kind.plural}", kind.collection())
         except CannotObserve as error:
@@ -107,7 +107,7 @@ def take_what_is_served(api: Api, kinds: Mapping[str, Collection[str]]) -> Objec
 
     served, now = listable(api)
     wanted = [kind for kind in served if kind.kind in kinds.get(kind.group, ())]
-    answers = at_once(listed, wanted, most=objects.AT_ONCE).items()
+    answers = at_once(try_list, wanted, most=objects.AT_ONCE).items()
     lists = {kind.name: answer for kind, answer in answers if isinstance(answer, list)}
     unread = {kind.name: answer.because for kind, answer in answers if isinstance(answer, CannotObserve)}
     items = (item for found in lists.values() for item in found)
@@ -115,7 +115,7 @@ def take_what_is_served(api: Api, kinds: Mapping[str, Collection[str]]) -> Objec
 
 
 def rights_to_list(*kinds: str) -> list[rights.Right]:
-    """Return the rights to list all objects of these kinds."""
+    """Return the permissions needed to list all objects of these kinds."""
     return [right for kind in kinds for right in rights.of_request("GET", _PATHS[kind], {})]
 
 

@@ -1,4 +1,4 @@
-"""The status of a node and its pods in the API that is older than a power cut."""
+"""Detect node and pod status in the API that predates a power cut."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _LEASES = "kube-node-lease"
 
 
 def of(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
-    """Return what is older than the power cut of a node (UTC), as text: its lease, and its pods.
+    """Describe a node's lease and pod statuses that have not been updated since the power cut (UTC).
 
     A node that returns quickly never becomes NotReady, nor do its pods: until its kubelet reports them again, they are
     Ready with containers from before the cut. The clocks of the nodes and of this machine must differ by less than the

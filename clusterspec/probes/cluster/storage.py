@@ -32,7 +32,7 @@ class StorageClass:
 
     @property
     def waits_for_pod(self) -> bool:
-        """Whether a claim stays Pending until a pod mounts it."""
+        """Whether a PVC stays Pending until a pod mounts it."""
         return self.binding_mode == "WaitForFirstConsumer"
 
     def __str__(self) -> str:
@@ -94,17 +94,17 @@ class Deployment:
     claims: tuple[str, ...]
 
     def has_rwo(self, claims: Iterable[Claim]) -> bool:
-        """Tell whether its pods mount one of these claims that is RWO."""
+        """Return whether the Deployment's pods mount any of these PVCs that is RWO."""
         rwo = {(one.namespace, one.name) for one in claims if is_rwo(one)}
         return any((self.namespace, each) in rwo for each in self.claims)
 
     def __str__(self) -> str:
-        mounted = ", ".join(self.claims) or "no claim"
+        mounted = ", ".join(self.claims) or "no PVC"
         return f"{self.namespace}/{self.name}, {self.replicas} replicas, {self.strategy}, mounts {mounted}"
 
 
 def is_rwo(one: Volume | Claim) -> bool:
-    """Tell whether at most one node at a time may mount it."""
+    """Return whether a PV or PVC can be mounted by only one node at a time."""
     return set(one.access_modes) <= _ONE_NODE
 
 
@@ -127,10 +127,10 @@ def volume(api: Api, name: str) -> Volume | None:
 
 
 def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ...]:
-    """Return the claims of a namespace ("": of all), sorted. selector: by labels."""
+    """Return the sorted PVCs of a namespace, or of all namespaces for "". selector: a label selector."""
     where = f"namespaces/{namespace}/" if namespace else ""
     found = api.list(
-        f"the claims of {namespace or 'all namespaces'}",
+        f"the PVCs of {namespace or 'all namespaces'}",
         f"/api/v1/{where}persistentvolumeclaims",
         labelSelector=selector,
     )
@@ -138,7 +138,7 @@ def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ..
 
 
 def unbound(api: Api, selector: str = "") -> tuple[Claim, ...]:
-    """Return the claims that are not Bound, without those that wait for their first pod. selector: by labels."""
+    """Return the PVCs that are not Bound, except those waiting for a first consumer. selector: a label selector."""
     late = {one.name for one in classes(api) if one.waits_for_pod}
     wanted = {
         (part(item, "metadata")["namespace"], name)
@@ -156,7 +156,7 @@ def unbound(api: Api, selector: str = "") -> tuple[Claim, ...]:
 
 
 def mounted(api: Api, namespace: str) -> Mapping[str, tuple[str, ...]]:
-    """Return the names of the claims that each pod of a namespace mounts, by the pod's name."""
+    """Return the names of the PVCs that each pod of a namespace mounts, by the pod's name."""
     found = api.list(f"the pods of {namespace}", f"/api/v1/namespaces/{namespace}/pods")
     return {part(item, "metadata")["name"]: _mounted(part(item, "spec")) for item in found}
 
@@ -208,7 +208,7 @@ def _only_node(spec: JsonObject) -> str:
 
 
 def claim_of(item: JsonObject) -> Claim:
-    """Return that of a PersistentVolumeClaim."""
+    """Parse a PersistentVolumeClaim from the API."""
     metadata, spec = part(item, "metadata"), part(item, "spec")
     return Claim(
         namespace=metadata["namespace"],

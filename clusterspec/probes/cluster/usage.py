@@ -1,4 +1,4 @@
-"""The resource use of pods by metrics-server."""
+"""Read pod resource usage from metrics-server."""
 
 from __future__ import annotations
 

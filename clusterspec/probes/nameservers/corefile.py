@@ -1,4 +1,4 @@
-"""The cluster DNS (CoreDNS): its configuration, and the name servers that answered it."""
+"""Read the configuration of cluster DNS (CoreDNS) and find which upstream servers responded to it."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _ANSWERED = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class ClusterDns:
-    """What a pod of the cluster DNS runs. corefile: its configuration."""
+    """The image, node and Corefile of a CoreDNS pod."""
 
     image: str
     node: str
@@ -42,12 +42,12 @@ class ClusterDns:
 
 
 def cluster_dns(api: Api, namespace: str) -> ClusterDns:
-    """Return what the cluster DNS runs. Raises CannotObserve."""
+    """Return the details of a running CoreDNS pod. Raises CannotObserve."""
     what = "the cluster DNS"
     found = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector="k8s-app=kube-dns")
     running = [part(each, "spec") for each in found if part(each, "status").get("phase") == "Running"]
     if not running:
-        raise CannotObserve(what, api.vantage.name, "no pod of it runs")
+        raise CannotObserve(what, api.vantage.name, "no CoreDNS pod is running")
     return ClusterDns(parts(running[0], "containers")[0]["image"], running[0]["nodeName"], _corefile(api))
 
 

@@ -120,7 +120,7 @@ def queries(
     flags = dns.flags.RD if recurse else 0
     while left:
         if not isinstance(vantage, DatagramVantage):
-            # After any failure, the query is sent by itself, which names it.
+            # After a failure, the query is repeated on its own connection to classify the error.
             with (
                 suppress(dns.exception.DNSException, OSError, EOFError),
                 vantage.dial(server, port, timeout=timeout) as sock,

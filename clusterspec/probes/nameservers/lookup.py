@@ -1,4 +1,4 @@
-"""The addresses of a name, as a program at a vantage point gets them."""
+"""Resolve a hostname the way a program at a vantage point would."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def addresses(vantage: Vantage, name: str) -> tuple[str, ...]:
     except CannotResolve:
         return ()
     except namespaces.CannotEnter as error:
-        raise CannotObserve(f"the name {name}", vantage.name, f"no way into its namespace: {error}") from None
+        raise CannotObserve(f"the name {name}", vantage.name, f"cannot enter its namespace: {error}") from None
     done = vantage.run(("getent", "ahosts", "--", name))
     if done.returncode not in {0, _NOT_FOUND}:
         raise CannotObserve(f"the name {name}", vantage.name, str(done))

@@ -28,7 +28,7 @@ _UDP_HEADER, _DNS_HEADER = 8, 12
 _DNS_PORT = (53).to_bytes(2)
 _GRACE = 10.0
 _TIMED_OUT = 124
-"""The exit status of `timeout` after its time."""
+"""The exit status of `timeout` when the time limit is reached."""
 _CAPTURE = """
 trap 'rm -f "$1" "$1.log"' EXIT
 timeout -s TERM "$2" tcpdump -Z root -i any -n -x -tt -l --immediate-mode -s 600 'port 53' 2>"$1.log" &
@@ -63,7 +63,7 @@ class Traffic:
 
 
 class Capture:
-    """A capture that has started. It ends after so many seconds, or when its packets are read."""
+    """A running packet capture, which stops after `seconds` or when its packets are read."""
 
     def __init__(self, vantage: Vantage, seconds: float) -> None:
         self._vantage, self._seconds = vantage, seconds
@@ -75,7 +75,7 @@ class Capture:
 
     @property
     def is_over(self) -> bool:
-        """Whether it has ended."""
+        """Whether the capture has stopped."""
         return not self._thread.is_alive()
 
     @property
@@ -84,7 +84,7 @@ class Capture:
         return self._vantage.run(("sh", "-c", _LISTENS, "sh", self._file)).returncode == 0
 
     def traffic(self) -> Traffic:
-        """End it, and return the packets.
+        """Stop the capture and return the packets.
 
         Raises:
             CannotObserve: tcpdump did not run.
@@ -109,7 +109,7 @@ class Capture:
 
 
 def capture(vantage: Vantage, seconds: float) -> Capture:
-    """Start to capture the DNS packets of a host, for at most so many seconds; returns at once."""
+    """Start capturing a host's DNS packets in the background, for at most `seconds`."""
     return Capture(vantage, seconds)
 
 
@@ -141,7 +141,7 @@ def _port_and_payload(packet: bytes) -> tuple[bytes, bytes]:
 
 
 def _is_notify(wire: bytes) -> bool:
-    """Whether a NOTIFY begins here. The opcode alone is no sign: a long message goes on in further segments."""
+    """Return whether the bytes start a NOTIFY. The opcode is not enough: they may continue a longer message."""
     try:
         message = dns.message.from_wire(wire, question_only=True)
     except (dns.exception.DNSException, ValueError):

@@ -1,4 +1,4 @@
-"""PowerDNS' settings, database and counters, read by its own programs in its pod; and its Services.
+"""Read the settings, database, counters and Services of PowerDNS, using the tools in its pod.
 
 No setting with a secret is returned.
 """
@@ -100,7 +100,7 @@ def pod(api: Api, namespace: str, vip: str) -> Pod:
     for item in sorted((one for one in found if _ready(one)), key=lambda one: str(one["metadata"]["name"])):
         metadata = item["metadata"]
         return Pod(namespace, metadata["name"], item["spec"]["nodeName"], part(metadata, "annotations"))
-    raise CannotObserve(what, api.vantage.name, f"of {len(found)} pods none is Ready")
+    raise CannotObserve(what, api.vantage.name, f"none of its {len(found)} pods is Ready")
 
 
 def services(api: Api, namespace: str) -> tuple[Service, ...]:
@@ -120,7 +120,7 @@ def settings(inside: Vantage) -> Mapping[str, str]:
     output = _output(inside, what, ("pdns_control", "current-config"))
     found = {name: value.strip() for name, value in _SETTING.findall(output) if name in SETTINGS}
     if not found:
-        raise CannotObserve(what, inside.name, "it lists none of them")
+        raise CannotObserve(what, inside.name, "pdns_control lists none of the expected settings")
     return found
 
 
@@ -151,7 +151,7 @@ def records(inside: Vantage, name: str) -> frozenset[Record]:
     except ValueError as error:
         raise CannotObserve(what, inside.name, str(error)) from error
     if not found:
-        raise CannotObserve(what, inside.name, "there is none")
+        raise CannotObserve(what, inside.name, "the zone has no records")
     return found
 
 
@@ -179,7 +179,7 @@ def counters(vantage: Vantage, port: int) -> Mapping[str, int]:
         raise CannotObserve(what, vantage.name, str(reply))
     found = {name: int(value) for name, value in _COUNTER.findall(reply.text)}
     if not found:
-        raise CannotObserve(what, vantage.name, "the answer has none")
+        raise CannotObserve(what, vantage.name, "the response contains no counters")
     return found
 
 
@@ -188,7 +188,7 @@ def _output(inside: Vantage, what: str, argv: tuple[str, ...]) -> str:
     if done.returncode:
         # Its output is left out: it may have a password.
         raise CannotObserve(
-            what, inside.name, f"`{' '.join(argv)}` ended with {done.returncode}: {done.stderr[:200]}"
+            what, inside.name, f"`{' '.join(argv)}` exited with status {done.returncode}: {done.stderr[:200]}"
         )
     return done.stdout
 

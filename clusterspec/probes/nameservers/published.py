@@ -54,7 +54,7 @@ class OwnershipRecord:
     resource: str
 
     def is_for(self, host: str) -> bool:
-        """Tell whether it is about this host."""
+        """Return whether this record marks the ownership of a host."""
         return self.name in {f"{kind}{host}." for kind in _TYPES}
 
     def __str__(self) -> str:

@@ -31,12 +31,12 @@ class Resolver:
 
     @property
     def works(self) -> bool:
-        """Whether it returned an address."""
+        """Whether the resolver returned an address."""
         return isinstance(self.answer, Answer) and bool(self.answer.data("A"))
 
     @property
     def is_local(self) -> bool:
-        """Whether it is a cache on the node itself."""
+        """Whether the resolver is a cache on the node itself."""
         return _is_local(self.address)
 
     def is_in(self, networks: Iterable[IPv4Network]) -> bool:

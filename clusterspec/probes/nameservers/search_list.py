@@ -1,4 +1,4 @@
-"""Names as a program in a pod resolves them, by the search list of its resolv.conf; and wildcards that mislead it."""
+"""Resolve hostnames with a pod's resolv.conf search list, and detect wildcard records that hijack lookups."""
 
 from __future__ import annotations
 
@@ -21,17 +21,17 @@ if TYPE_CHECKING:
 
 WILDCARD_IN_ZONE = Rule(
     "WildcardAnswers",
-    summary="A wildcard answers every unknown name of the domain.",
-    remediation="If it is meant, accept this finding; otherwise replace it by a record for each name.",
+    summary="A wildcard DNS record matches every unknown hostname in the domain.",
+    remediation="Replace the wildcard with a record for each hostname, or accept this finding if it is intended.",
     failing="The zone has `*.example.org`.",
     harmless="The zone has a wildcard only below `apps.example.org`.",
 )
 WILDCARD_IN_SEARCH_LIST = Rule(
     "WildcardSearched",
-    summary="Pods have a search domain with a wildcard, and get its address for outside names.",
-    remediation="Take the domain out of the search list of the nodes, or delete the wildcard.",
-    failing="In a pod, `github.com` has the address of the ingress controller.",
-    harmless="The domain has a wildcard, and is in no search list.",
+    summary="A pod search domain has a wildcard record, so external hostnames resolve to the wrong address.",
+    remediation="Remove the domain from the nodes' DNS search list, or delete the wildcard record.",
+    failing="In a pod, `github.com` resolves to the address of the ingress controller.",
+    harmless="The domain has a wildcard record but is not in any search list.",
 )
 
 
@@ -41,7 +41,7 @@ _NDOTS = re.compile(r"ndots:(\d+)")
 
 @dataclass(frozen=True, slots=True)
 class ResolvConf:
-    """What resolv.conf(5) says. ndots: a name with fewer dots is first tried below each domain of `search`."""
+    """A parsed resolv.conf(5). ndots: names with fewer dots are tried with each `search` domain first."""
 
     servers: tuple[str, ...]
     search: tuple[str, ...] = ()
@@ -73,7 +73,7 @@ class ResolvConf:
 
 @dataclass(frozen=True, slots=True)
 class Lookup:
-    """What a program gets for a name.
+    """The result of resolving a hostname with the search list.
 
     domain: the search domain below which it was answered; "" for none.
     by_wildcard: a made-up name is answered there too.
@@ -134,7 +134,10 @@ def _at(
 
 
 def _searched(name: str, domain: str, answers: Iterable[Answer | NetworkFailure]) -> str:
-    """CoreDNS' plug-in autopath walks the search list itself, and answers the first question with an alias."""
+    """Return the search domain that matched.
+
+    The CoreDNS autopath plugin walks the search list itself and answers the first query with a CNAME.
+    """
     aliases = (record.split(" ") for record in _records(answers) if " CNAME " in record)
     for owner, _, target in aliases if domain else ():
         if owner.lower() == f"{name}.{domain}.".lower() and target.lower().startswith(f"{name.lower()}."):
@@ -143,15 +146,15 @@ def _searched(name: str, domain: str, answers: Iterable[Answer | NetworkFailure]
 
 
 def made_up(domain: str) -> str:
-    """Return a name below a domain that only a wildcard answers, and that no cache has."""
+    """Return a random, uncached hostname in a domain that only a wildcard can match."""
     return f"unknown-{secrets.token_hex(4)}.{domain}"
 
 
 def misleading(lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, ...]]) -> Iterator[Finding]:
-    """Yield each wildcard that gives pods another address than their node gets. Both by node.
+    """Yield each wildcard that makes pods resolve a hostname differently from their node.
 
-    Where the node has no answer, that of cluster DNS for the name itself counts. A name that has none either is meant
-    to be found by the search list.
+    Both arguments are keyed by node. If the node has no answer, the cluster DNS answer for the exact name is used. A
+    name with neither is assumed to rely on the search list.
     """
     misled: dict[str, dict[str, tuple[str, ...]]] = {}
     for node, found in sorted(lookups.items()):
@@ -162,13 +165,13 @@ def misleading(lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, .
         node = next(iter(nodes))
         found, where = lookups[node], "every node" if nodes.keys() == lookups.keys() else ", ".join(nodes)
         said = (
-            f"pods on {where} have the search domain {domain}, whose wildcard answers for outside names: "
+            f"pods on {where} have the search domain {domain}, whose wildcard also matches external hostnames: "
             f"{found.name} is {', '.join(found.addresses) or 'an alias without an address'} in a pod, "
             f"and {', '.join(nodes[node])} on its node"
         )
         advice = (
-            f"Take {domain} out of the search list of the nodes, or delete the wildcard. "
-            "A pod keeps its search list until it is replaced."
+            f"Remove {domain} from the nodes' DNS search list, or delete the wildcard record. "
+            "Existing pods keep their search list until they are recreated."
         )
         evidence = f"With ndots:{found.ndots}, a pod asks for {found.name}.{domain} before {found.name}."
         yield Finding.of(
@@ -177,12 +180,12 @@ def misleading(lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, .
 
 
 def wildcard_of(domain: str, answers: Iterable[Answer | NetworkFailure]) -> Iterator[Finding]:
-    """Yield the wildcard of a domain, if its name server has answered for a name that is `made_up`."""
+    """Yield a finding if the domain's name server returned records for a random hostname."""
     if records := _records(answers):
         data = ", ".join(dict.fromkeys(record.split(" ", 2)[2] for record in records))
         said = (
             f"a wildcard answers every unknown name with {data}; "
-            f"a pod with the search domain {domain} would get that for outside names too"
+            f"a pod with the search domain {domain} would resolve external hostnames to it too"
         )
         yield Finding.of(WILDCARD_IN_ZONE, Ref("Name", "", f"*.{domain}"), said)
 

@@ -1,6 +1,6 @@
-"""A zone transfer (AXFR), and how it ended.
+"""Request a zone transfer (AXFR) and classify its outcome.
 
-Refused, no answer, cut after the opening SOA, cut later and complete are different values: each has another cause.
+Refusal, timeout, and interruption after the opening SOA or later are separate outcomes, as their causes differ.
 A complete transfer of an old zone is recognised by its serial (`probes.nameservers.serials`).
 """
 
@@ -190,7 +190,7 @@ def _broken(received: _Received, cut: _Cut, timeout: float) -> Transfer:
     if not received.bytes and cut.how == "silent":
         return TimedOut(timeout)
     if not received.records:
-        return Truncated(f"the connection was {cut.how} before the opening SOA was whole")
+        return Truncated(f"the connection was {cut.how} before the opening SOA was complete")
     if len(received.records) == 1:
         return CutAfterOpening(cut.how, cut.idle)
     return Stalled(cut.how, len(received.records), received.bytes, cut.idle)
@@ -206,7 +206,7 @@ def _receive(
         parser.seek(_HEADER)
         code = dns.rcode.from_flags(flags, 0)
         if number != question.id:
-            raise dns.exception.FormError(f"the answer has another id: {number}")
+            raise dns.exception.FormError(f"the response has an unexpected ID: {number}")
         if code != dns.rcode.NOERROR:
             raise _Refused(dns.rcode.to_text(code))
         for _ in range(questions):

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
 _LISTED = 20
-"""At most so many records of each kind are listed."""
+"""The maximum number of missing, extra or different records to list."""
 PRIVATE = tuple(
     map(
         ip_network,

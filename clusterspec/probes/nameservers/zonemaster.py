@@ -1,4 +1,4 @@
-"""Zonemaster's findings in the delegation of a domain (program: zonemaster-cli)."""
+"""Test the delegation of a domain with zonemaster-cli."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _RESULTS = "results"
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A message of its log. tag: its name in Zonemaster. Only the tag is compared."""
+    """A Zonemaster log entry. tag: its identifier, and the only field that is compared."""
 
     tag: str
     level: str = field(compare=False)
@@ -88,7 +88,7 @@ def _script(domain: str, root: str | None) -> str:
 
 
 def _entries(text: str) -> list[JsonObject]:
-    """Return its log: a list, or in newer releases an object with one."""
+    """Parse Zonemaster's log, which is a list or, in newer releases, an object that contains the list."""
     parsed: Any = json.loads(text)
     return listed(cast("JsonObject", parsed)[_RESULTS] if isinstance(parsed, dict) else parsed)
 

@@ -25,57 +25,57 @@ if TYPE_CHECKING:
 
 NO_AGENT = Rule(
     "NoAgent",
-    summary="A node has no agent of Cilium.",
-    remediation="Compare the affinity and the tolerations of Cilium's DaemonSet with the node.",
-    failing="The DaemonSet's affinity leaves out a new node.",
+    summary="A node has no Cilium agent.",
+    remediation="Check that the affinity and tolerations of the Cilium DaemonSet match the node.",
+    failing="The DaemonSet's affinity excludes a new node.",
     harmless="An agent is being deleted, and its successor is ready.",
 )
 AGENT_NOT_READY = Rule(
     "AgentNotReady",
-    summary="An agent of Cilium is not ready; the finding has the reason of its pod, if that has one.",
-    remediation="Read its log.",
+    summary="A Cilium agent is not ready. The finding includes the pod's reason, if any.",
+    remediation="Check the Cilium agent's logs.",
     failing="The agent's container keeps crashing.",
     harmless="The agent was restarted, and is ready again.",
 )
 COMPONENT_FAILING = Rule(
     "ComponentFailing",
-    summary="An agent of Cilium reports that one of its parts fails, or does not answer.",
+    summary="A Cilium agent reports a failing or unresponsive component.",
     remediation="Run `cilium-dbg status --verbose` in this pod.",
-    failing="Its state of Kubernetes is `Failure`.",
+    failing="The agent reports its Kubernetes status as `Failure`.",
     harmless="Only Hubble has a warning.",
 )
 CONTROLLER_FAILING = Rule(
     "ControllerFailing",
-    summary="A controller in an agent of Cilium has failed three times in a row.",
+    summary="A controller in a Cilium agent has failed three times in a row.",
     remediation="Run `cilium-dbg status --verbose` in this pod.",
     failing="The controller that writes the CiliumNode keeps being refused.",
     harmless="A controller has failed once, for a pod that was deleted.",
 )
 NO_OPERATOR = Rule(
     "NoOperator",
-    summary="No pod of Cilium's operator is ready.",
-    remediation="Run one pod of the operator.",
+    summary="No Cilium operator pod is ready.",
+    remediation="Run at least one replica of the Cilium operator.",
     failing="The operator is scaled to zero.",
     harmless="One of two replicas is pending.",
 )
 NO_ENDPOINT = Rule(
     "NoEndpoint",
-    summary="A running pod has no CiliumEndpoint, so policies do not know it.",
-    remediation="Replace the pod.",
-    failing="The pod was started before the agent, by another plug-in.",
-    harmless="The pod is in the network of its node.",
+    summary="A running pod has no CiliumEndpoint, so network policies do not apply to it.",
+    remediation="Recreate the pod.",
+    failing="Another CNI plugin set up the pod before the agent started.",
+    harmless="The pod uses the host network.",
 )
 STALE_ENDPOINT = Rule(
     "StaleEndpoint",
-    summary="A pod's CiliumEndpoint has another address than the pod.",
-    remediation="Replace the pod.",
+    summary="A pod's IP address differs from the address in its CiliumEndpoint.",
+    remediation="Recreate the pod.",
     failing="The endpoint is left from an earlier pod of the same name.",
-    harmless="The endpoint also has an address of IPv6.",
+    harmless="The endpoint also has an IPv6 address.",
 )
 ENDPOINT_NOT_READY = Rule(
     "EndpointNotReady",
     summary="A pod's CiliumEndpoint is not ready.",
-    remediation="Read the agent's log.",
+    remediation="Check the logs of the Cilium agent on the pod's node.",
     failing="The endpoint stays in `waiting-for-identity`.",
     harmless="The pod is being deleted.",
 )
@@ -83,20 +83,20 @@ KUBE_PROXY_RUNS = Rule(
     "KubeProxyRuns",
     summary="kube-proxy runs although Cilium is meant to replace it.",
     remediation="Remove kube-proxy and its rules once the agent of every node replaces it.",
-    failing="Its DaemonSet was left after the migration.",
-    harmless="A pod of kube-proxy has ended, and is still listed.",
+    failing="The kube-proxy DaemonSet was left behind after the migration.",
+    harmless="A terminated kube-proxy pod is still listed.",
 )
 KUBE_PROXY_NOT_REPLACED = Rule(
     "KubeProxyNotReplaced",
-    summary="An agent of Cilium leaves Services to kube-proxy, although it is meant to replace it.",
-    remediation="Set kubeProxyReplacement, also in every CiliumNodeConfig, and restart the agent.",
+    summary="A Cilium agent has kube-proxy replacement disabled, although it should be enabled.",
+    remediation="Enable kubeProxyReplacement, including in every CiliumNodeConfig, and restart the agent.",
     failing="A CiliumNodeConfig switches the replacement off for one node.",
     harmless="An older agent calls the mode `Strict`.",
 )
 SERVICE_NOT_TRANSLATED = Rule(
     "ServiceNotTranslated",
-    summary="An agent of Cilium lacks an address and port of a Service.",
-    remediation="Read the agent's log: a full map needs a larger bpf.lbMapMax.",
+    summary="A Service's address and port are missing from a Cilium agent's load balancer map.",
+    remediation="Check the agent's logs. If the map is full, increase bpf.lbMapMax.",
     failing="The agent's map of Services is full.",
     harmless="The Service is labelled for another proxy.",
 )
@@ -142,16 +142,16 @@ class Agents:
             return
         for node in kubernetes.nodes(self.api):
             if (pod := pods.get(node.name)) is None:
-                says = "no agent of Cilium is there, so no new pod gets a network"
+                says = "the node has no Cilium agent, so new pods get no network"
                 advice = (
-                    f"Compare the affinity and the tolerations of the DaemonSet {self.name} with the node."
+                    f"Check that the affinity and tolerations of DaemonSet {self.name} match the node."
                 )
                 yield Finding.of(NO_AGENT, Ref("Node", "", node.name), says, remediation=advice)
             elif not pod.ready:
                 yield Finding.of(AGENT_NOT_READY, _called(pod), str(pod), reason=pod.reason)
 
     def ask(self, *command: str) -> dict[Pod, Any]:
-        """Return the answer of each ready agent to a command of `cilium-dbg`."""
+        """Run a `cilium-dbg` command in each ready agent and return the parsed output by pod."""
         ready = [pod for pod in (self.pods() or {}).values() if pod.ready]
         return at_once(lambda pod: self._answer(pod, command), ready, most=_AT_ONCE)
 
@@ -169,7 +169,7 @@ def _called(pod: Pod) -> Ref:
 
 
 def unhealthy(agents: Agents) -> Iterator[Finding]:
-    """Yield the nodes without a ready agent, and what the others report as failing."""
+    """Yield findings for nodes without a ready agent and for failures that the ready agents report."""
     yield from agents.absent()
     for pod, status in agents.ask("status").items():
         for rule, says in _troubles(status):
@@ -180,11 +180,11 @@ def _troubles(status: JsonObject) -> Iterator[tuple[Rule, str]]:
     if "cilium" not in status:
         yield COMPONENT_FAILING, "the agent reports no state of its own"
     for name in (name for name, value in status.items() if isinstance(value, dict)):
-        # Hubble only observes; a relay that nobody has connected is no failure of the network.
+        # Hubble is only for observability, so its problems are not network failures.
         if not name.startswith("hubble") and (state := part(status, name).get("state")) in _WRONG:
             yield COMPONENT_FAILING, f"{name}: {state}: {part(status, name).get('msg', '')}"
     for name, since in part(status, "stale").items():
-        yield COMPONENT_FAILING, f"{name} has not answered since {since}"
+        yield COMPONENT_FAILING, f"{name} has not responded since {since}"
     for controller in parts(status, "controllers"):
         if part(controller, "status").get("consecutive-failure-count", 0) >= _LASTING:
             yield CONTROLLER_FAILING, f"{controller['name']}: {controller['status'].get('last-failure-msg')}"
@@ -225,10 +225,10 @@ def unmanaged(api: Api) -> Iterator[Finding]:
     for pod in pods:
         owned = parts(pod, "metadata", "ownerReferences")
         first = (
-            "Delete the pod" if owned else "Save the pod's manifest and create it anew: it has no controller"
+            "Delete the pod" if owned else "Save the pod's manifest and recreate the pod, which has no controller"
         )
         advice = (
-            f"{first}. If it has started before the agent, register nodes with the taint agent-not-ready."
+            f"{first}. If it started before the agent, register nodes with the agent-not-ready taint."
         )
         called, address = (
             Ref("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]),
@@ -236,7 +236,7 @@ def unmanaged(api: Api) -> Iterator[Finding]:
         )
         if (endpoint := endpoints.get(_place(pod))) is None:
             says = (
-                f"it runs on {pod['spec']['nodeName']} without a CiliumEndpoint, so policies do not know it"
+                f"it runs on {pod['spec']['nodeName']} without a CiliumEndpoint, so network policies do not apply to it"
             )
             yield Finding.of(NO_ENDPOINT, called, says, remediation=advice)
             continue
@@ -244,7 +244,7 @@ def unmanaged(api: Api) -> Iterator[Finding]:
             each for pair in parts(endpoint, "status", "networking", "addressing") for each in pair.values()
         ]
         if address not in known:
-            says = f"it has {address}, its CiliumEndpoint {', '.join(known) or 'no address'}"
+            says = f"the pod has address {address}, but its CiliumEndpoint has {', '.join(known) or 'no address'}"
             yield Finding.of(STALE_ENDPOINT, called, says, remediation=advice)
         elif (state := endpoint["status"].get("state")) != "ready":
             yield Finding.of(ENDPOINT_NOT_READY, called, f"its CiliumEndpoint is {state}")
@@ -258,7 +258,7 @@ def unreplaced(agents: Agents) -> Iterator[Finding]:
     """Yield each kube-proxy that runs, and each node whose agent is absent or leaves Services to it."""
     relying = [*agents.absent(), *_relying_on_kube_proxy(agents)]
     advice = (
-        "Leave it until the agent of every node replaces it: Services would stop without it."
+        "Keep kube-proxy until Cilium replaces it on every node: Services would stop without it."
         if relying
         else "Remove kube-proxy and its rules; on Talos, set cluster.proxy.disabled."
     )
@@ -305,7 +305,7 @@ def untranslated(agents: Agents, wanted: Mapping[tuple[str, int], str]) -> Itera
             says = f"its agent does not translate {named[0]}" + (
                 f" and {len(named) - 1} more" if named[1:] else ""
             )
-            advice = f"Read the log of {pod.name}: a full map needs a larger bpf.lbMapMax."
+            advice = f"Check the logs of {pod.name}. If the map is full, increase bpf.lbMapMax."
             yield Finding.of(
                 SERVICE_NOT_TRANSLATED, Ref("Node", "", pod.node), says, *named[:10], remediation=advice
             )

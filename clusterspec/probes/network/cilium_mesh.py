@@ -1,6 +1,7 @@
-"""Whether each node reaches the responders that Cilium runs on every node: one in its network, one as a pod has it.
+"""Test whether each node can reach Cilium's health responders on every other node.
 
-The agents ask them too, but only every few minutes; this asks now.
+Each node has one responder in the host network and one in the pod network. The agents poll them only every few
+minutes, so this probe queries them directly.
 """
 
 from __future__ import annotations
@@ -24,23 +25,23 @@ if TYPE_CHECKING:
 NO_HEALTH_ENDPOINT = Rule(
     "NoHealthEndpoint",
     summary="Cilium has no health address in the pod network for a node.",
-    remediation="Start its agent, with endpointHealthChecking.",
+    remediation="Run the node's Cilium agent with endpointHealthChecking enabled.",
     failing="The agent runs without `endpointHealthChecking`.",
-    harmless="The address exists, and does not answer.",
+    harmless="The address exists but does not respond.",
 )
 UNREACHABLE = Rule(
     "Unreachable",
-    summary="No other node reaches Cilium's responder on a node.",
-    remediation="Compare `ip route` on both nodes with their CiliumNodes, and check that TCP port 4240 passes.",
+    summary="A node's Cilium health endpoint is unreachable from all other nodes.",
+    remediation="Compare `ip route` on both nodes with their CiliumNodes, and check that TCP port 4240 is open.",
     failing="A node's firewall drops the tunnel's packets.",
-    harmless="One node does not reach it, and the others do.",
+    harmless="Only one node cannot reach the endpoint.",
 )
 PEER_UNREACHABLE = Rule(
     "PeerUnreachable",
-    summary="A node does not reach Cilium's responder on another.",
-    remediation="Compare `ip route` on both nodes with their CiliumNodes, and check that TCP port 4240 passes.",
+    summary="A node cannot reach the Cilium health endpoint of another node.",
+    remediation="Compare `ip route` on both nodes with their CiliumNodes, and check that TCP port 4240 is open.",
     failing="One node lacks the route to the pods of another.",
-    harmless="No node reaches the other, which is then blamed itself.",
+    harmless="No node can reach the endpoint, so the target node is reported instead.",
 )
 
 
@@ -53,7 +54,7 @@ done; wait"""
 
 @dataclass(frozen=True, slots=True)
 class Responder:
-    """One responder. of_pods: it is in the pod network."""
+    """A Cilium health responder. of_pods: whether it is in the pod network rather than the host network."""
 
     node: str
     address: str
@@ -64,7 +65,7 @@ class Responder:
 
 
 def responders(api: Api) -> tuple[Responder, ...]:
-    """Return those of IPv4. Raises CannotObserve as `Api.get`."""
+    """Return the IPv4 health responders of all nodes. Raises CannotObserve as `Api.get`."""
     found: list[Responder] = []
     for item in api.list("the nodes of Cilium", f"{API}/ciliumnodes"):
         name, addresses = item["metadata"]["name"], parts(item, "spec", "addresses")
@@ -76,7 +77,10 @@ def responders(api: Api) -> tuple[Responder, ...]:
 
 
 def silent(vantage: Vantage, asked: Sequence[Responder], port: int = PORT) -> dict[Responder, str]:
-    """Return those that do not answer a place with BusyBox, and why; within 60 s. Raises CannotObserve."""
+    """Return the error for each responder that a vantage point cannot reach.
+
+    Needs BusyBox and takes at most 60 s. Raises CannotObserve.
+    """
     done = vantage.run(
         ["sh", "-c", _CALL_ALL, "call", str(port), *(one.address for one in asked)], timeout=60.0
     )
@@ -89,7 +93,7 @@ def silent(vantage: Vantage, asked: Sequence[Responder], port: int = PORT) -> di
 def unreached(
     every: Sequence[Responder], nodes: Iterable[str], at: Callable[[str], Vantage]
 ) -> Iterator[Finding]:
-    """Yield those of these nodes that have no responder for their pods, and then as `blamed`."""
+    """Yield findings for nodes without a pod network responder and for failed connections between nodes."""
     places = {node: at(node) for node in nodes}
     for node in sorted(places.keys() - {one.node for one in every if one.of_pods}):
         yield Finding.of(
@@ -100,9 +104,9 @@ def unreached(
 
 
 def blamed(failures: Mapping[str, Mapping[Responder, str]]) -> Iterator[Finding]:
-    """Yield a node that none of several others reaches, or else the node that does not reach it.
+    """Report the target node if all of several peers fail to reach it, and otherwise each source node.
 
-    failures: for every node, what `silent` has returned.
+    failures: the unreachable responders and their errors, by source node.
     """
     for responder in dict.fromkeys(one for found in failures.values() for one in found):
         why = {node: found[responder] for node, found in failures.items() if responder in found}

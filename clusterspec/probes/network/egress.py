@@ -1,4 +1,4 @@
-"""What a container gets out of its pod, by its own resolver and BusyBox's programs."""
+"""Test a container's outbound HTTP and DNS access, using its own resolver and BusyBox."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ echo end
 
 @dataclass(frozen=True, slots=True)
 class Egress:
-    """request: an HTTP request was answered. lookup: a public name was resolved."""
+    """The result of an egress test. request: an HTTP request succeeded. lookup: a public hostname resolved."""
 
     request: bool
     lookup: bool
@@ -42,7 +42,7 @@ def egress(container: Vantage, url: str, name: str, *, without: str = "") -> Egr
     done = container.run(["sh", "-c", _SCRIPT, "sh", url, f"{name}.", without])
     words = done.stdout.split()
     if done.returncode or "end" not in words:
-        raise CannotObserve("what leaves the pod", container.name, done.stdout.strip() or str(done))
+        raise CannotObserve("the pod's egress", container.name, done.stdout.strip() or str(done))
     if "up" in words:
-        raise CannotObserve("what leaves the pod", container.name, f"{without} was brought up again too soon")
+        raise CannotObserve("the pod's egress", container.name, f"{without} was brought up again too soon")
     return Egress("request" in words, "lookup" in words)

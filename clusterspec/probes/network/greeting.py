@@ -1,4 +1,4 @@
-"""The answers of test pods: each returns its own name over HTTP."""
+"""Query test pods, each of which returns its own name over HTTP."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What runs and listens on a Linux machine, as /proc shows it."""
+"""List the running programs and listening ports of a Linux machine from /proc."""
 
 from __future__ import annotations
 

@@ -69,7 +69,7 @@ def _is_first(process: Path, wanted: os.stat_result) -> bool:
 
 
 class CannotEnter(Exception):
-    """The namespace could not be entered. It is no OSError, which would be a failure of the network."""
+    """The namespace could not be entered. Not an OSError, which would be treated as a network failure."""
 
 
 def dial(
@@ -146,7 +146,10 @@ def _enter(namespace: Path) -> None:
 def _of_cgroup(
     namespace: Path | None, cgroup: Path, family: socket.AddressFamily, kind: socket.SocketKind
 ) -> socket.socket:
-    """A socket keeps the cgroup of its creator, and a thread cannot join another: so a child creates it."""
+    """Create a socket in a cgroup, using a child process.
+
+    A socket inherits its creator's cgroup, and a thread cannot join another cgroup.
+    """
     ours, theirs = socket.socketpair()
     with ours, theirs:
         entered = ("nsenter", f"--net={namespace}", "--") if namespace else ()
@@ -173,7 +176,7 @@ def _connected(
     elif namespace is None:
         sock = socket.socket(family, kind)
     else:
-        # Without a time limit: a busy machine is no silent network, and a late socket would stay open.
+        # No timeout: a busy machine must not look like a network timeout, and a late socket would leak.
         sock = inside(namespace, lambda: socket.socket(family, kind), None)
     try:
         sock.settimeout(timeout)

@@ -23,7 +23,7 @@ def pod_ranges(api: Api) -> dict[str, tuple[str, ...]]:
     found: dict[str, tuple[str, ...]] = {
         one.name: (one.pod_cidr,) if "." in one.pod_cidr else () for one in kubernetes.nodes(api)
     }
-    # The roles follow from the needs on the lab, which has no Cilium.
+    # Always record this permission, because roles are derived from lab runs, which may have no Cilium.
     rights.need(*rights.of_request("GET", _CILIUM, {}))
     if api.get("the API of Cilium", _GROUP, optional=True):
         for item in api.list("the nodes of Cilium", _CILIUM):

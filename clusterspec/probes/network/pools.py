@@ -35,7 +35,7 @@ _limit: ContextVar[Bounded | None] = ContextVar("limit", default=None)
 
 
 class Burst:
-    """Is true within its ``with`` blocks, which may overlap. After the last one, ``close`` is called."""
+    """A flag that is true inside its ``with`` blocks, which may overlap. Leaving the last one calls ``close``."""
 
     def __init__(self) -> None:
         self.close: Callable[[], None] = lambda: None
@@ -115,9 +115,9 @@ def opened(pools: urllib3.PoolManager, url: str, timeout: float) -> socket.socke
 
 
 def _secure(conn: Any, pool: HTTPSConnectionPool) -> None:
-    """Give a connection a kept context. urllib3 would load the files, or the system's authorities, for each one.
+    """Give a connection a cached TLS context, so that urllib3 does not reload the certificates each time.
 
-    The files are those of the pool: a connection that connects a second time no longer names them.
+    The file names come from the pool, because a reconnecting connection no longer has them.
     """
     verify = resolve_cert_reqs(conn.cert_reqs) != ssl.CERT_NONE
     if not verify or ((pool.ca_certs or pool.cert_file) and conn.assert_hostname is None):
@@ -132,7 +132,7 @@ def _secure(conn: Any, pool: HTTPSConnectionPool) -> None:
 
 
 _loading = threading.Lock()
-"""Without it, each of the threads that begin together loads the system's roots."""
+"""Prevents threads that start together from each loading the system CAs."""
 
 
 def _version(path: str | None) -> tuple[str, bytes] | None:
@@ -141,7 +141,7 @@ def _version(path: str | None) -> tuple[str, bytes] | None:
 
 @lru_cache(maxsize=16)
 def _trusting(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSLContext:
-    """Return a context of the authorities, a certificate and its key. To load them takes as long as a request."""
+    """Return a TLS context for a CA file, a certificate and a key. Cached, as loading costs as much as a request."""
     context = as_clients_do(create_urllib3_context(cert_reqs=None if verify else ssl.CERT_NONE))
     with memory.unshared([each[0] if each else "" for each in files]) as (authorities, certificate, key):
         if authorities:
@@ -158,7 +158,7 @@ def _trusting(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSLContext:
 
 
 def _unchanged(_protocols: object) -> None:
-    """Keep the protocols of a context that threads share."""
+    """Ignore ALPN changes to a context that threads share."""
 
 
 class _Announcing:

@@ -1,4 +1,4 @@
-"""Connections from places where only programs can run: through `ssh -W`, or `nc` there, joined to a socket here."""
+"""Connect from a remote vantage point by relaying a local socket through `ssh -W` or `nc`."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ _ERRORS = {
     "timed out": TimeoutError(errno.ETIMEDOUT, "timed out"),
     "no route to host": OSError(errno.EHOSTUNREACH, "no route to host"),
     "network is unreachable": OSError(errno.ENETUNREACH, "network is unreachable"),
-    # What sshd says of a connect() that failed at once.
+    # sshd's message when connect() fails immediately.
     "connect failed: open failed": OSError(errno.ENETUNREACH, "network is unreachable"),
 }
 _UNKNOWN_NAME = ("bad address", "name or service not known", "name resolution", "no address associated")
@@ -64,10 +64,10 @@ _GRACE = 10.0  # seconds for the start of the prefix (kubectl, ssh) on a busy ma
 
 @dataclass(frozen=True, slots=True)
 class _Dialler:
-    """A command that connects, and the parts of its standard error that report its progress.
+    """A relay command and the progress markers that it prints to standard error.
 
-    started: it waits for the peer now, without an end of its own; b"" for a command that ends at the timeout.
-    failed: what follows is about the peer, and not about the way to the vantage point.
+    started: the command now waits indefinitely for the peer; b"" if it has its own timeout. failed: later errors
+    concern the peer rather than the connection to the vantage point.
     """
 
     argv: tuple[str, ...]
@@ -76,7 +76,7 @@ class _Dialler:
     started: bytes = b""
 
     @classmethod
-    def of(cls, prefix: Sequence[str], host: str, port: int, timeout: float) -> _Dialler:
+    def build(cls, prefix: Sequence[str], host: str, port: int, timeout: float) -> _Dialler:
         if prefix[0] == "ssh":
             argv = ("ssh", *_FORWARD, f"{host}:{port}", *prefix[1:])
             return cls(argv, b": open confirm ", b": open failed: ", b"Authenticated to ")
@@ -86,7 +86,7 @@ class _Dialler:
 
 
 def wrapped(prefix: Sequence[str], argv: Sequence[str], *, joined: bool) -> tuple[str, ...]:
-    """Return a command that runs a program by the prefix, and prints proof of it."""
+    """Return a command that runs a program through the prefix and prints a marker to prove that it ran."""
     command = ("sh", "-c", _RUN, "sh", *argv)
     return (*prefix, shlex.join(command)) if joined else (*prefix, *command)
 
@@ -125,7 +125,7 @@ def dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: flo
 
 
 def _dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: float) -> socket.socket:
-    dialler = _Dialler.of(prefix, host, port, timeout)
+    dialler = _Dialler.build(prefix, host, port, timeout)
     ours, theirs = socket.socketpair()
     try:
         process = subprocess.Popen(
@@ -166,7 +166,7 @@ def _connect(
     if not ended or not failed:
         # These messages are about the prefix's own connection.
         because = (words or before).decode(errors="replace").strip()
-        raise CannotObserve(peer, vantage, because or f"no word from `{dialler.argv[0]}` after {timeout:g} s")
+        raise CannotObserve(peer, vantage, because or f"no output from `{dialler.argv[0]}` after {timeout:g} s")
     raise _trouble(_NOISE.sub("", words.decode(errors="replace")).strip(), peer, vantage)
 
 

@@ -1,4 +1,4 @@
-"""Where the pods of Services listen, by the kernel of their nodes: no connection is made, so no policy hides it."""
+"""Read the listening sockets of Service backends from their nodes' kernels, unaffected by network policies."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ from clusterspec.probes.vantage import Vantage
 
 LISTENS_ON_LOOPBACK = Rule(
     "ListensOnLoopback",
-    summary="The pods of a Service listen at its targetPort only on a loopback address.",
-    remediation="Let the program listen on all addresses.",
+    summary="A Service's pods listen on its targetPort only on a loopback address.",
+    remediation="Configure the application to listen on all addresses.",
     failing="The program binds to 127.0.0.1.",
-    harmless="It binds to 127.0.0.1 at a port that the Service does not use.",
+    harmless="The program binds to 127.0.0.1 on a port that the Service does not use.",
 )
 NOTHING_LISTENS = Rule(
     "NothingListens",
-    summary="No pod of a Service has a socket at any of its targetPorts.",
-    remediation="Correct the port of either.",
-    failing="The Service leads to 8080, and the program listens on 80.",
-    harmless="The Service has a second port, of a feature that is switched off.",
+    summary="None of a Service's pods listens on any of its targetPorts.",
+    remediation="Make the Service's targetPort match the port that the application listens on.",
+    failing="The Service targets port 8080, but the program listens on port 80.",
+    harmless="The Service has a second port for a disabled feature.",
 )
 
 
@@ -51,7 +51,7 @@ Socket = tuple[IPv4Address | IPv6Address, int]
 
 @dataclass(frozen=True, slots=True)
 class Backend:
-    """A ready pod of a Service. ports: those of TCP to which the Service leads. new: it has just become ready."""
+    """A ready pod behind a Service. ports: the Service's TCP target ports. new: the pod only just became ready."""
 
     service: Ref
     pod: Ref
@@ -62,7 +62,7 @@ class Backend:
 
 
 def backends(api: Api) -> list[Backend]:
-    """Return them, without those of headless Services, whose ports may be for show, and of sandboxed pods."""
+    """Return all Service backends, except sandboxed pods and headless Services, whose ports may be unused."""
     objects = snapshots.take(api, "Pod", "Service")
     pods = defaultdict[str, list[JsonObject]](list)
     for pod in (one for one in running_pods(objects) if not one["spec"].get("runtimeClassName")):
@@ -92,7 +92,7 @@ def _backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
 
 
 def listening(found: Sequence[Backend], at_node: Callable[[str], Vantage]) -> dict[Backend, list[Socket]]:
-    """Return the sockets of those that still run. Raises CannotObserve, also if no node shows any."""
+    """Return the listening sockets of each running backend. Raises CannotObserve, also if there are none at all."""
     sockets: dict[str, list[Socket]] = {}
     for node in sorted({one.node for one in found}):
         ids = sorted({one.container_id for one in found if one.node == node})
@@ -106,14 +106,14 @@ def listening(found: Sequence[Backend], at_node: Callable[[str], Vantage]) -> di
 
 
 def _socket(text: str) -> Socket:
-    """The kernel prints an address as words of four bytes, each reversed on amd64 and arm64."""
+    """Parse a /proc/net/tcp address, whose four-byte words are reversed on amd64 and arm64."""
     host, _, port = text.partition(":")
     address = ip_address(b"".join(word[::-1] for (word,) in struct.iter_unpack("4s", bytes.fromhex(host))))
     return (isinstance(address, IPv6Address) and address.ipv4_mapped) or address, int(port, 16)
 
 
 def unreachable(sockets: Mapping[Backend, Sequence[Socket]]) -> list[Finding]:
-    """Return the Services of which no pod listens. Of several, only the leader may."""
+    """Return findings for Services with no listening pod. One is enough, since only a leader may listen."""
     by_service = defaultdict[Ref, list[Finding | None]](list)
     for backend, own in sockets.items():
         by_service[backend.service].append(_finding(backend, own))
@@ -121,16 +121,16 @@ def unreachable(sockets: Mapping[Backend, Sequence[Socket]]) -> list[Finding]:
 
 
 def _finding(backend: Backend, own: Sequence[Socket]) -> Finding | None:
-    """Charts give a Service the ports of features that are off, so one without any socket is no finding."""
+    """Check one backend. A single unused port is fine, because charts expose the ports of disabled features."""
     public = {port for address, port in own if not address.is_loopback}
     shown = ", ".join(sorted({f"{address} port {port}" for address, port in own})) or "none"
     evidence = (f"the listening sockets of {backend.pod}: {shown}",)
     for address, port in own:
         if port in backend.ports - public:
-            message = f"it leads to port {port}, on which {backend.pod} listens only at {address}"
+            message = f"it forwards to port {port}, on which {backend.pod} listens only at {address}"
             return Finding.of(LISTENS_ON_LOOPBACK, backend.service, message, *evidence)
     if backend.new or backend.ports & public:
         return None
     ports = ", ".join(map(str, sorted(backend.ports)))
-    message = f"it leads to targetPort {ports}, on which {backend.pod} does not listen"
+    message = f"it forwards to targetPort {ports}, on which {backend.pod} does not listen"
     return Finding.of(NOTHING_LISTENS, backend.service, message, *evidence)

@@ -70,7 +70,7 @@ def _submit_identification(page: Page, username: str, password: str) -> bool:
 
 
 def _detect_next_stage(page: Page, provider: str, completed_stages: set[str]) -> str:
-    """Return the next stage that is not in `completed_stages`; "refused", "gone" after a redirect, or "" for nothing yet."""
+    """Return the next uncompleted stage, "refused", "gone" after a redirect, or "" for nothing yet."""
     stages = [
         selector
         for selector in (_PASSWORD, _CONSENT, _STAY, _IDENTIFICATION)
