@@ -14,26 +14,28 @@ from clusterspec.findings.ref import Ref
 
 def describe(value: object, limit: int = 2000) -> str:
     """Return a value as readable text, with the `str` of each element, truncated to `limit` characters."""
-    text = _text(value)
+    text = _format_value(value)
     return text if len(text) <= limit else f"{text[: limit - 4]} ..."
 
 
-def _text(value: object) -> str:
+def _format_value(value: object) -> str:
     match value:
         case str() if not isinstance(value, Ref | Evidence):
             return repr(value)
         case Mapping():
             pairs = cast("Mapping[object, object]", value).items()
-            return "{" + ", ".join(f"{key}: {_text(one)}" for key, one in pairs) + "}"
+            return "{" + ", ".join(f"{key}: {_format_value(element)}" for key, element in pairs) + "}"
         case AbstractSet():
-            return _joined(sorted(_text(one) for one in cast("AbstractSet[object]", value)))
+            return _format_list(
+                sorted(_format_value(element) for element in cast("AbstractSet[object]", value))
+            )
         case list() | tuple():
-            return _joined([_text(one) for one in cast("list[object]", value)])
+            return _format_list([_format_value(element) for element in cast("list[object]", value)])
         case BaseHTTPResponse():
             return f"HTTP {value.status}"
         case _:
             return str(value)
 
 
-def _joined(parts: list[str]) -> str:
+def _format_list(parts: list[str]) -> str:
     return f"[{', '.join(parts)}]" if parts else "nothing"

@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 
 MARK = "CLUSTERSPEC_LAB"
 """The environment variable with the lab's name, which every process of a lab has."""
-_LISTED = 100
-_SHOWN = 10
+_MAX_FILES = 100
+_MAX_SHOWN = 10
 _OCTAL = re.compile(r"\\([0-7]{3})")
 
 
@@ -78,11 +78,13 @@ class Leftovers:
         kinds = ("processes", "namespaces", "mounts", "cgroups", "links", "rules", "files", "unreadable")
         lines = [f"left of {self.lab}:"]
         for kind in kinds:
-            found: tuple[object, ...] = getattr(self, kind)
-            if found:
+            entries: tuple[object, ...] = getattr(self, kind)
+            if entries:
                 more = " and more" if kind == "files" and self.more_files else ""
-                rest = f", and {len(found) - _SHOWN} more" if len(found) > _SHOWN else ""
-                lines.append(f"  {kind} ({len(found)}{more}): {', '.join(map(str, found[:_SHOWN]))}{rest}")
+                rest = f", and {len(entries) - _MAX_SHOWN} more" if len(entries) > _MAX_SHOWN else ""
+                lines.append(
+                    f"  {kind} ({len(entries)}{more}): {', '.join(map(str, entries[:_MAX_SHOWN]))}{rest}"
+                )
         return "\n".join(lines)
 
 
@@ -104,23 +106,23 @@ def leftovers(
         vantage: the place of the network interfaces and rules; by default this machine.
 
     """
-    look = _Look(lab, state, proc, netns, vantage or LocalVantage("this machine"))
-    files, more = look.files()
+    scanner = _LeftoverScanner(lab, state, proc, netns, vantage or LocalVantage("this machine"))
+    files, more = scanner.files()
     return Leftovers(
         lab=lab,
-        processes=tuple(look.processes()),
-        namespaces=tuple(look.namespaces()),
-        mounts=tuple(look.mounts()),
-        cgroups=tuple(look.cgroups()),
-        links=tuple(look.links()),
-        rules=tuple(look.rules()),
+        processes=tuple(scanner.processes()),
+        namespaces=tuple(scanner.namespaces()),
+        mounts=tuple(scanner.mounts()),
+        cgroups=tuple(scanner.cgroups()),
+        links=tuple(scanner.links()),
+        rules=tuple(scanner.rules()),
         files=tuple(files),
         more_files=more,
-        unreadable=tuple(look.unreadable),  # last, because the others add to it
+        unreadable=tuple(scanner.unreadable),  # last, because the others add to it
     )
 
 
-class _Look:
+class _LeftoverScanner:
     """Scans for a lab's leftovers and collects read errors in `unreadable`."""
 
     def __init__(self, lab: str, state: Path, proc: Path, netns: Path, vantage: Vantage) -> None:
@@ -137,66 +139,69 @@ class _Look:
         group = re.compile(rf"/clusterspec/{re.escape(self.lab)}(/.*)?(?<! \(deleted\))$", re.MULTILINE)
         pids = sorted(int(entry.name) for entry in self.proc.iterdir() if entry.name.isdigit())
         # Without this process, and PID 1: a container may not read its environment.
-        for pid in (one for one in pids if one not in {1, os.getpid()}):
+        for pid in (candidate for candidate in pids if candidate not in {1, os.getpid()}):
             environment = self._read(self.proc / str(pid) / "environ")
             groups = self._read(self.proc / str(pid) / "cgroup").decode(errors="replace")
             known_by = "environment" if mark in environment.split(b"\0") else ""
             known_by = known_by or ("cgroup" if group.search(groups) else "")
             if known_by:
-                words = self._read(self.proc / str(pid) / "cmdline").replace(b"\0", b" ").strip()
+                command_line = self._read(self.proc / str(pid) / "cmdline").replace(b"\0", b" ").strip()
                 name = self._read(self.proc / str(pid) / "comm").strip()
-                yield Process(pid, (words or b"[%b]" % name).decode(errors="replace")[:200], known_by)
+                yield Process(pid, (command_line or b"[%b]" % name).decode(errors="replace")[:200], known_by)
 
     def namespaces(self) -> list[str]:
-        return sorted(entry.name for entry in self._children(self.netns) if self._named(entry.name))
+        return sorted(entry.name for entry in self._children(self.netns) if self._is_lab_name(entry.name))
 
     def mounts(self) -> list[str]:
-        return [mount.point for mount in self._mountinfo() if self._ours(mount)]
+        return [mount.point for mount in self._mountinfo() if self._is_lab_mount(mount)]
 
     def cgroups(self) -> list[str]:
-        found: list[str] = []
+        paths: list[str] = []
         for mount in self._mountinfo():
             if mount.kind in {"cgroup", "cgroup2"}:
                 top = Path(mount.point) / "clusterspec" / self.lab
                 if top.is_dir():
-                    found += [str(top), *(str(one) for one in sorted(self._children(top)) if one.is_dir())]
-        return found
+                    paths += [
+                        str(top),
+                        *(str(child) for child in sorted(self._children(top)) if child.is_dir()),
+                    ]
+        return paths
 
     def links(self) -> list[str]:
-        found: list[JsonObject] = (
-            self._output(("ip", "-json", "link"), lambda text: listed(json.loads(text))) or []
+        interfaces: list[JsonObject] = (
+            self._run_and_parse(("ip", "-json", "link"), lambda text: listed(json.loads(text))) or []
         )
-        if not found and not self.unreadable:  # every machine has a loopback interface
+        if not interfaces and not self.unreadable:  # every machine has a loopback interface
             self.unreadable.append("`ip link` lists no interface")
-        names = [(str(link.get("ifname", "")), str(link.get("ifalias", ""))) for link in found]
+        names = [(str(link.get("ifname", "")), str(link.get("ifalias", ""))) for link in interfaces]
         return sorted(name for name, alias in names if self.lab in name or self.lab in alias)
 
     def rules(self) -> list[str]:
-        text = self._output(("nft", "list", "ruleset"), str) or ""
+        text = self._run_and_parse(("nft", "list", "ruleset"), str) or ""
         return [line.strip() for line in text.splitlines() if self.lab in line]
 
     def files(self) -> tuple[list[str], bool]:
         if not os.path.lexists(self.state):
             return [], False
-        found = [self.state]
-        for folder, folders, names in os.walk(self.state, onerror=self._cannot_read):
+        paths = [self.state]
+        for folder, folders, names in os.walk(self.state, onerror=self._record_read_error):
             folders.sort()
             for name in sorted((*folders, *names)):
-                if len(found) >= _LISTED:
-                    return found, True
-                found.append(str(Path(folder) / name))
-        return found, False
+                if len(paths) >= _MAX_FILES:
+                    return paths, True
+                paths.append(str(Path(folder) / name))
+        return paths, False
 
-    def _named(self, name: str) -> bool:
+    def _is_lab_name(self, name: str) -> bool:
         return name == self.lab or name.startswith(f"{self.lab}-")
 
-    def _ours(self, mount: _Mount) -> bool:
+    def _is_lab_mount(self, mount: _Mount) -> bool:
         places = (mount.point, mount.root, mount.source)
         inside = any(f"{place}/".find(f"{self.state}/") >= 0 for place in places)
         return inside or f"{self.state}/" in mount.options
 
     def _mountinfo(self) -> list[_Mount]:
-        return [_mount(line) for line in self._read(self.proc / "self/mountinfo").decode().splitlines()]
+        return [_parse_mount(line) for line in self._read(self.proc / "self/mountinfo").decode().splitlines()]
 
     def _children(self, folder: Path) -> list[Path]:
         try:
@@ -204,7 +209,7 @@ class _Look:
         except FileNotFoundError:
             return []
         except OSError as error:
-            self._cannot_read(error)
+            self._record_read_error(error)
             return []
 
     def _read(self, file: Path) -> bytes:
@@ -213,20 +218,20 @@ class _Look:
         except (FileNotFoundError, ProcessLookupError):
             return b""  # the process has ended
         except OSError as error:
-            self._cannot_read(error)
+            self._record_read_error(error)
             return b""
 
-    def _output(self, argv: tuple[str, ...], parse: Callable[[str], Any]) -> Any:
+    def _run_and_parse(self, argv: tuple[str, ...], parse: Callable[[str], Any]) -> Any:
         try:
-            done = self.vantage.run(argv, timeout=10.0)
-            if done.returncode == 0:
-                return parse(done.stdout) if done.stdout.strip() else None
-            self.unreadable.append(str(done))
+            process = self.vantage.run(argv, timeout=10.0)
+            if process.returncode == 0:
+                return parse(process.stdout) if process.stdout.strip() else None
+            self.unreadable.append(str(process))
         except (CannotObserve, ValueError) as error:
             self.unreadable.append(str(error))
         return None
 
-    def _cannot_read(self, error: OSError) -> None:
+    def _record_read_error(self, error: OSError) -> None:
         self.unreadable.append(f"{error.filename}: {error.strerror}")
 
 
@@ -241,10 +246,10 @@ class _Mount:
     options: str
 
 
-def _mount(line: str) -> _Mount:
+def _parse_mount(line: str) -> _Mount:
     """Parse a line as in proc_pid_mountinfo(5), where white space in paths is octal."""
-    here, _, there = line.partition(" - ")
-    fields, (kind, source, options) = here.split(" "), there.split(" ", 2)
+    mount_fields, _, filesystem_fields = line.partition(" - ")
+    fields, (kind, source, options) = mount_fields.split(" "), filesystem_fields.split(" ", 2)
     point, root, source = (
         _OCTAL.sub(lambda code: chr(int(code[1], 8)), text) for text in (fields[4], fields[3], source)
     )

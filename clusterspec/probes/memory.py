@@ -66,8 +66,8 @@ def file(name: str, content: bytes) -> int:
     """Return the descriptor of a new file that only this user can read; on Linux. name: for messages; not unique."""
     descriptor = os.memfd_create(name)
     os.fchmod(descriptor, _PRIVATE)
-    with open(descriptor, "wb", closefd=False) as opened:
-        opened.write(content)
+    with open(descriptor, "wb", closefd=False) as stream:
+        stream.write(content)
     return descriptor
 
 
@@ -82,23 +82,23 @@ def read(place: Path) -> bytes:
         return pipe.content
     if not place.parent.name.startswith(_PIPES):
         return place.read_bytes()
-    with (place.parent / "reading").open("a") as turn:
-        fcntl.flock(turn, fcntl.LOCK_EX)
+    with (place.parent / "reading").open("a") as lock_file:
+        fcntl.flock(lock_file, fcntl.LOCK_EX)
         # Fail if the owning process has exited, because the read would block forever.
-        os.kill(_owner(place.parent), 0)
+        os.kill(_get_owner_pid(place.parent), 0)
         return place.read_bytes()
 
 
 @contextlib.contextmanager
 def unshared(words: Sequence[str]) -> Generator[list[str]]:
     """Yield a command line that uses private copies of the pipes. Two readers of one pipe would split its data."""
-    own = list(words)
+    arguments = list(words)
     with contextlib.ExitStack() as stack:
         for name, pipe in tuple(_pipes.items()):
-            if any(name in str(word) for word in own):
+            if any(name in str(word) for word in arguments):
                 copy = stack.enter_context(contextlib.closing(_Pipe(pipe.content, listed=False)))
-                own = [str(word).replace(name, str(copy.path)) for word in own]
-        yield own
+                arguments = [str(word).replace(name, str(copy.path)) for word in arguments]
+        yield arguments
 
 
 class _Pipe:
@@ -106,7 +106,7 @@ class _Pipe:
 
     def __init__(self, content: bytes, *, listed: bool = True) -> None:
         self.content = content
-        self.path = _folder(os.getpid()) / secrets.token_hex(8)
+        self.path = _create_pipe_directory(os.getpid()) / secrets.token_hex(8)
         self._lock = threading.Lock()
         self._open = True
         os.mkfifo(self.path, _PRIVATE)
@@ -122,16 +122,16 @@ class _Pipe:
                     contextlib.suppress(BrokenPipeError),
                     os.fdopen(os.open(self.path, os.O_WRONLY), "wb") as reader,
                 ):
-                    if self._renewed():
+                    if self._replace_pipe():
                         reader.write(self.content)
 
-    def _renewed(self) -> bool:
+    def _replace_pipe(self) -> bool:
         """Put a new pipe at the path, so that this reader sees an end and the next one the beginning."""
         with self._lock:
             if self._open:
-                following = self.path.with_suffix(".next")
-                os.mkfifo(following, _PRIVATE)
-                following.replace(self.path)
+                next_pipe = self.path.with_suffix(".next")
+                os.mkfifo(next_pipe, _PRIVATE)
+                next_pipe.replace(self.path)
             return self._open
 
     def close(self) -> None:
@@ -139,26 +139,26 @@ class _Pipe:
         with self._lock:
             self._open = False
         with contextlib.suppress(FileNotFoundError):
-            waking = os.open(self.path, os.O_RDONLY | os.O_NONBLOCK)
+            wakeup_descriptor = os.open(self.path, os.O_RDONLY | os.O_NONBLOCK)
             self.path.unlink()
             self._thread.join(timeout=1.0)
-            os.close(waking)
+            os.close(wakeup_descriptor)
 
 
 @functools.cache
-def _folder(pid: int) -> Path:
+def _create_pipe_directory(pid: int) -> Path:
     """Create the folder of a process' pipes, and remove those that killed processes of this user left."""
-    for left in Path(tempfile.gettempdir()).glob(f"{_PIPES}*-*"):
+    for leftover in Path(tempfile.gettempdir()).glob(f"{_PIPES}*-*"):
         try:
-            os.kill(_owner(left), 0)
+            os.kill(_get_owner_pid(leftover), 0)
         except ProcessLookupError:
-            shutil.rmtree(left, ignore_errors=True)
+            shutil.rmtree(leftover, ignore_errors=True)
         except (PermissionError, ValueError):  # of another user, or not ours
             continue
-    made = Path(tempfile.mkdtemp(prefix=f"{_PIPES}{pid}-"))
-    atexit.register(shutil.rmtree, made, ignore_errors=True)
-    return made
+    directory = Path(tempfile.mkdtemp(prefix=f"{_PIPES}{pid}-"))
+    atexit.register(shutil.rmtree, directory, ignore_errors=True)
+    return directory
 
 
-def _owner(folder: Path) -> int:
+def _get_owner_pid(folder: Path) -> int:
     return int(folder.name.removeprefix(_PIPES).partition("-")[0])

@@ -39,8 +39,8 @@ class Served:
 
     def collection(self, namespace: str = "") -> str:
         """Return the path of its objects in a namespace; "" for all."""
-        within = f"/namespaces/{namespace}" if namespace and self.namespaced else ""
-        return f"{self.path}{within}/{self.plural}"
+        namespace_path = f"/namespaces/{namespace}" if namespace and self.namespaced else ""
+        return f"{self.path}{namespace_path}/{self.plural}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,11 +58,11 @@ class Resource:
         return statuses == {"True"} and condition not in self.outdated
 
     def __str__(self) -> str:
-        shown = (
-            f"{each}{', of an older specification' * (each.type in self.outdated)}"
-            for each in self.conditions
+        descriptions = (
+            f"{condition}{', of an older specification' * (condition.type in self.outdated)}"
+            for condition in self.conditions
         )
-        return f"{self.kind} {self.name}: {'; '.join(shown) or 'no conditions'}"
+        return f"{self.kind} {self.name}: {'; '.join(descriptions) or 'no conditions'}"
 
 
 def served(api: Api, name: str) -> tuple[Served, ...]:
@@ -72,9 +72,12 @@ def served(api: Api, name: str) -> tuple[Served, ...]:
         CannotObserve: the API does not answer, or no group has the kind and one does not answer.
 
     """
-    kind, _, only = name.partition(".")
+    kind, _, group_filter = name.partition(".")
     groups = {
-        path: group for group, paths in objects.versions(api).items() for path in paths if only in {"", group}
+        path: group
+        for group, paths in objects.versions(api).items()
+        for path in paths
+        if group_filter in {"", group}
     }
 
     def kinds(path: str) -> list[JsonObject] | CannotObserve:
@@ -83,32 +86,36 @@ def served(api: Api, name: str) -> tuple[Served, ...]:
         except CannotObserve as error:
             return error
 
-    answers = at_once(kinds, list(groups), most=objects.AT_ONCE)
-    found: dict[str, Served] = {}
+    responses = at_once(kinds, list(groups), most=objects.AT_ONCE)
+    kinds_by_group: dict[str, Served] = {}
     for path, group in groups.items():
-        answer = answers[path]
-        for each in () if isinstance(answer, CannotObserve) else answer:
-            if each.get("kind") == kind and "/" not in each["name"]:
-                found.setdefault(group, Served(kind, group, path, each["name"], bool(each.get("namespaced"))))
-    if not found and (errors := [each for each in answers.values() if isinstance(each, CannotObserve)]):
+        response = responses[path]
+        for entry in () if isinstance(response, CannotObserve) else response:
+            if entry.get("kind") == kind and "/" not in entry["name"]:
+                kinds_by_group.setdefault(
+                    group, Served(kind, group, path, entry["name"], bool(entry.get("namespaced")))
+                )
+    if not kinds_by_group and (
+        errors := [outcome for outcome in responses.values() if isinstance(outcome, CannotObserve)]
+    ):
         raise errors[0]
     # As in kubectl, the core group takes precedence: "Service" never means another group's kind.
-    return (found[""],) if "" in found else tuple(found.values())
+    return (kinds_by_group[""],) if "" in kinds_by_group else tuple(kinds_by_group.values())
 
 
 def resource(api: Api, kind: Served, namespace: str, name: str) -> Resource | None:
     """Return an object; None if there is none. Raises CannotObserve."""
-    within = f"/namespaces/{quote(namespace, safe='')}" if kind.namespaced else ""
-    whole = f"{namespace}/{name}" if kind.namespaced else name
-    path = f"{kind.path}{within}/{kind.plural}/{quote(name, safe='')}"
-    item = api.get(f"{kind.kind} {whole}", path, optional=True)
-    return None if item is None else _resource(kind, whole, item)
+    namespace_path = f"/namespaces/{quote(namespace, safe='')}" if kind.namespaced else ""
+    qualified_name = f"{namespace}/{name}" if kind.namespaced else name
+    path = f"{kind.path}{namespace_path}/{kind.plural}/{quote(name, safe='')}"
+    item = api.get(f"{kind.kind} {qualified_name}", path, optional=True)
+    return None if item is None else _parse_resource(kind, qualified_name, item)
 
 
 def every(api: Api, name: str) -> tuple[Resource, ...]:
     """Return the objects of a kind as `served` names it; none if the cluster lacks the kind. Raises CannotObserve."""
     return tuple(
-        _resource(
+        _parse_resource(
             kind, f"{item['metadata'].get('namespace', '')}/{item['metadata']['name']}".lstrip("/"), item
         )
         for kind in served(api, name)
@@ -116,20 +123,25 @@ def every(api: Api, name: str) -> tuple[Resource, ...]:
     )
 
 
-def _resource(kind: Served, whole: str, item: JsonObject) -> Resource:
+def _parse_resource(kind: Served, qualified_name: str, item: JsonObject) -> Resource:
     generation, status = part(item, "metadata").get("generation", 0), part(item, "status")
     # A route has its conditions for each Gateway, and a policy for each ancestor.
-    holders = [status, *tables(status.get("parents")), *tables(status.get("ancestors"))]
-    listed = [condition for holder in holders for condition in parts(holder, "conditions")]
+    statuses = [status, *tables(status.get("parents")), *tables(status.get("ancestors"))]
+    raw_conditions = [condition for holder in statuses for condition in parts(holder, "conditions")]
     conditions = tuple(
         Condition(
-            str(one.get("type")), str(one.get("status")), one.get("reason") or "", one.get("message") or ""
+            str(condition.get("type")),
+            str(condition.get("status")),
+            condition.get("reason") or "",
+            condition.get("message") or "",
         )
-        for one in listed
+        for condition in raw_conditions
     )
-    seen = [
+    observed_generations = [
         (str(entry.get("type")), entry.get("observedGeneration", status.get("observedGeneration")))
-        for entry in listed
+        for entry in raw_conditions
     ]
-    outdated = frozenset(name for name, number in seen if isinstance(number, int) and number < generation)
-    return Resource(kind.kind, whole, conditions, outdated)
+    outdated = frozenset(
+        name for name, number in observed_generations if isinstance(number, int) and number < generation
+    )
+    return Resource(kind.kind, qualified_name, conditions, outdated)

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 APPLY = "application/apply-patch+yaml"
 """The content type of a server-side apply."""
 _VERBS = {"PUT": "update", "PATCH": "patch", "POST": "create"}
-_OF_NAMESPACES = frozenset({"status", "finalize"})
+_NAMESPACE_SUBRESOURCES = frozenset({"status", "finalize"})
 """Subresources of a namespace; anything else after its name is a resource inside it."""
 _ACCOUNT = "system:serviceaccount:"
 
@@ -39,8 +39,8 @@ class Right:
         "*" is some namespace. credentials: the inventory's names of Secrets, by namespace and name.
         """
         credential = credentials.get((self.namespace, self.name)) if self.resource == "secrets" else None
-        place = f" in {f'credentials.{credential}' if credential else '*'}" if self.namespace else ""
-        return f"{self.verb} {self.resource}{place}"
+        scope = f" in {f'credentials.{credential}' if credential else '*'}" if self.namespace else ""
+        return f"{self.verb} {self.resource}{scope}"
 
 
 _needed: set[Right] = set()
@@ -53,9 +53,9 @@ def need(*rights: Right) -> None:
 
 def taken() -> frozenset[Right]:
     """Return and clear the permissions that this process has recorded."""
-    found = frozenset(_needed)
-    _needed.difference_update(found)
-    return found
+    permissions = frozenset(_needed)
+    _needed.difference_update(permissions)
+    return permissions
 
 
 def need_exec(namespace: str) -> None:
@@ -72,36 +72,36 @@ def of_request(method: str, path: str, headers: Mapping[str, str]) -> Iterator[R
     For an impersonated request, the operator only needs permission to impersonate.
     """
     if user := headers.get("Impersonate-User"):
-        account = user.startswith(_ACCOUNT)
-        yield Right("impersonate", "serviceaccounts" if account else "users")
+        is_service_account = user.startswith(_ACCOUNT)
+        yield Right("impersonate", "serviceaccounts" if is_service_account else "users")
         if "Impersonate-Group" in headers:
             yield Right("impersonate", "groups")
         return
-    place, _, query = path.partition("?")
-    found = _resource(place)
-    if found is None:
-        yield Right(method.lower(), place)
+    url_path, _, query = path.partition("?")
+    target = _parse_resource_path(url_path)
+    if target is None:
+        yield Right(method.lower(), url_path)
         return
-    resource, namespace, name = found
-    yield Right(_verb(method, query, has_name=bool(name)), resource, namespace, name)
+    resource, namespace, name = target
+    yield Right(_get_rbac_verb(method, query, has_name=bool(name)), resource, namespace, name)
     if headers.get("Content-Type") == APPLY:
         yield Right("create", resource, namespace, name)  # it creates an object that does not exist
 
 
-def _resource(path: str) -> tuple[str, str, str] | None:
+def _parse_resource_path(path: str) -> tuple[str, str, str] | None:
     """Return the resource, namespace and name in a path, or None for a non-resource URL."""
-    words = path.strip("/").split("/")
-    group, rest = ("", words[2:]) if words[0] == "api" else (".".join(words[1:2]), words[3:])
-    if words[0] not in {"api", "apis"} or not rest:
+    segments = path.strip("/").split("/")
+    group, rest = ("", segments[2:]) if segments[0] == "api" else (".".join(segments[1:2]), segments[3:])
+    if segments[0] not in {"api", "apis"} or not rest:
         return None
     namespace = rest[1] if rest[0] == "namespaces" and len(rest) > 1 else ""
-    if namespace and len(rest) > 2 and rest[2] not in _OF_NAMESPACES:  # noqa: PLR2004 - /namespaces/NAME/resource
+    if namespace and len(rest) > 2 and rest[2] not in _NAMESPACE_SUBRESOURCES:  # noqa: PLR2004 - /namespaces/NAME/resource
         rest = rest[2:]
-    plural, name, inner, *_ = *rest, "", ""
-    return f"{plural}{group and f'.{group}'}{inner and f'/{inner}'}", namespace, name
+    plural, name, subresource, *_ = *rest, "", ""
+    return f"{plural}{group and f'.{group}'}{subresource and f'/{subresource}'}", namespace, name
 
 
-def _verb(method: str, query: str, *, has_name: bool) -> str:
+def _get_rbac_verb(method: str, query: str, *, has_name: bool) -> str:
     if method == "GET":
         watches = parse_qs(query).get("watch", ["false"])[0] in {"1", "true"}
         return "watch" if watches else "get" if has_name else "list"

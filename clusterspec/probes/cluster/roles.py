@@ -8,8 +8,8 @@ from clusterspec.jsonobjects import JsonObject
 def rule_text(rule: JsonObject) -> str:
     """Return a rule as "get, list secrets"."""
     groups = [group for group in rule.get("apiGroups") or () if group]
-    things = ", ".join(rule.get("resources") or rule.get("nonResourceURLs") or ())
-    named = f" named {', '.join(rule['resourceNames'])}" if rule.get("resourceNames") else ""
-    return f"{', '.join(rule.get('verbs') or ())} {things}{f' of {groups}' * bool(groups)}{named}".replace(
+    resources = ", ".join(rule.get("resources") or rule.get("nonResourceURLs") or ())
+    name_suffix = f" named {', '.join(rule['resourceNames'])}" if rule.get("resourceNames") else ""
+    return f"{', '.join(rule.get('verbs') or ())} {resources}{f' of {groups}' * bool(groups)}{name_suffix}".replace(
         "'", ""
     )

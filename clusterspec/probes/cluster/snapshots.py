@@ -77,19 +77,19 @@ def take(api: Api, *kinds: str) -> Objects:
 
     A custom kind whose CRD is not installed has no objects. Raises CannotObserve.
     """
-    items = [item for kind in kinds for item in _listed(api, kind) if not is_ours(item)]
+    items = [item for kind in kinds for item in _list_kind(api, kind) if not is_ours(item)]
     return Objects(items, datetime.now(UTC), dict.fromkeys(kinds, (EVERYWHERE,)))
 
 
-def _listed(api: Api, kind: str) -> list[JsonObject]:
+def _list_kind(api: Api, kind: str) -> list[JsonObject]:
     try:
-        found = api.list(f"every {kind}", _PATHS[kind], **cast("Any", _SELECTORS.get(kind, {})))
+        manifests = api.list(f"every {kind}", _PATHS[kind], **cast("Any", _SELECTORS.get(kind, {})))
     except CannotObserve as error:
         # Built-in kinds always exist, so a 404 for one did not come from an API server.
         if kind not in _CUSTOM or not error.because.startswith("not found"):
             raise
         return []
-    return [{**item, "kind": kind, "apiVersion": api_version(kind)} for item in found]
+    return [{**item, "kind": kind, "apiVersion": api_version(kind)} for item in manifests]
 
 
 def take_what_is_served(api: Api, kinds: Mapping[str, Collection[str]]) -> Objects:
@@ -100,17 +100,19 @@ def take_what_is_served(api: Api, kinds: Mapping[str, Collection[str]]) -> Objec
 
     def try_list(kind: Served) -> list[JsonObject] | CannotObserve:
         try:
-            found = api.list(f"the {kind.plural}", kind.collection())
+            manifests = api.list(f"the {kind.plural}", kind.collection())
         except CannotObserve as error:
             return error
-        return [{**item, "kind": kind.kind, "apiVersion": kind.version} for item in found]
+        return [{**item, "kind": kind.kind, "apiVersion": kind.version} for item in manifests]
 
     served, now = listable(api)
     wanted = [kind for kind in served if kind.kind in kinds.get(kind.group, ())]
-    answers = at_once(try_list, wanted, most=objects.AT_ONCE).items()
-    lists = {kind.name: answer for kind, answer in answers if isinstance(answer, list)}
-    unread = {kind.name: answer.because for kind, answer in answers if isinstance(answer, CannotObserve)}
-    items = (item for found in lists.values() for item in found)
+    responses = at_once(try_list, wanted, most=objects.AT_ONCE).items()
+    lists = {kind.name: response for kind, response in responses if isinstance(response, list)}
+    unread = {
+        kind.name: response.because for kind, response in responses if isinstance(response, CannotObserve)
+    }
+    items = (item for manifests in lists.values() for item in manifests)
     return Objects(items, now, dict.fromkeys(lists, (EVERYWHERE,)), unread=unread)
 
 

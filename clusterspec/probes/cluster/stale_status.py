@@ -27,12 +27,14 @@ def of(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
     """
     lease = leadership.of(api, node, _LEASES)
     renewed = lease.renewed if lease else None
-    silent = () if renewed and renewed > cut else (f"{node} has not renewed its lease since {cut:%H:%M:%S}",)
-    found = api.list(f"the pods of {node}", "/api/v1/pods", fieldSelector=f"spec.nodeName={node}")
-    names = (
-        f"{one['metadata']['namespace']}/{one['metadata']['name']}" for one in found if _is_old(one, cut)
+    stale_lease = (
+        () if renewed and renewed > cut else (f"{node} has not renewed its lease since {cut:%H:%M:%S}",)
     )
-    return (*silent, *(f"{name} has a status from before {cut:%H:%M:%S}" for name in sorted(names)))
+    pods = api.list(f"the pods of {node}", "/api/v1/pods", fieldSelector=f"spec.nodeName={node}")
+    names = (
+        f"{pod['metadata']['namespace']}/{pod['metadata']['name']}" for pod in pods if _is_stale(pod, cut)
+    )
+    return (*stale_lease, *(f"{name} has a status from before {cut:%H:%M:%S}" for name in sorted(names)))
 
 
 def ready_since(api: Api) -> dict[str, datetime]:
@@ -42,26 +44,30 @@ def ready_since(api: Api) -> dict[str, datetime]:
         CannotObserve: as every reader of `probes.kubernetes`.
 
     """
-    found = (
+    ready_times = (
         (
-            max([datetime.fromisoformat(ready["lastTransitionTime"]), *_starts(pod)]),
+            max([datetime.fromisoformat(ready["lastTransitionTime"]), *_get_start_times(pod)]),
             pod["metadata"]["namespace"],
         )
         for pod in api.list("the pods of all namespaces", "/api/v1/pods")
-        for ready in _ready(pod)
+        for ready in _get_ready_conditions(pod)
     )
-    return {namespace: since for since, namespace in sorted(found)}
+    return {namespace: since for since, namespace in sorted(ready_times)}
 
 
-def _is_old(pod: JsonObject, cut: datetime) -> bool:
-    return bool(_ready(pod)) and any(one <= cut for one in _starts(pod))
+def _is_stale(pod: JsonObject, cut: datetime) -> bool:
+    return bool(_get_ready_conditions(pod)) and any(started_at <= cut for started_at in _get_start_times(pod))
 
 
-def _ready(pod: JsonObject) -> list[JsonObject]:
+def _get_ready_conditions(pod: JsonObject) -> list[JsonObject]:
     conditions = parts(pod, "status", "conditions")
-    return [one for one in conditions if (one.get("type"), one.get("status")) == ("Ready", "True")]
+    return [
+        condition
+        for condition in conditions
+        if (condition.get("type"), condition.get("status")) == ("Ready", "True")
+    ]
 
 
-def _starts(pod: JsonObject) -> list[datetime]:
-    running = (part(one, "state", "running") for one in parts(pod, "status", "containerStatuses"))
-    return [datetime.fromisoformat(one["startedAt"]) for one in running if one.get("startedAt")]
+def _get_start_times(pod: JsonObject) -> list[datetime]:
+    running = (part(container, "state", "running") for container in parts(pod, "status", "containerStatuses"))
+    return [datetime.fromisoformat(state["startedAt"]) for state in running if state.get("startedAt")]

@@ -95,8 +95,8 @@ class Deployment:
 
     def has_rwo(self, claims: Iterable[Claim]) -> bool:
         """Return whether the Deployment's pods mount any of these PVCs that is RWO."""
-        rwo = {(one.namespace, one.name) for one in claims if is_rwo(one)}
-        return any((self.namespace, each) in rwo for each in self.claims)
+        rwo = {(pvc.namespace, pvc.name) for pvc in claims if is_rwo(pvc)}
+        return any((self.namespace, name) in rwo for name in self.claims)
 
     def __str__(self) -> str:
         mounted = ", ".join(self.claims) or "no PVC"
@@ -110,77 +110,83 @@ def is_rwo(one: Volume | Claim) -> bool:
 
 def classes(api: Api) -> tuple[StorageClass, ...]:
     """Return the StorageClasses, sorted by name."""
-    found = api.list("the StorageClasses", _CLASSES)
-    return tuple(sorted(map(storage_class, found), key=lambda one: one.name))
+    manifests = api.list("the StorageClasses", _CLASSES)
+    return tuple(sorted(map(storage_class, manifests), key=lambda entry: entry.name))
 
 
 def volumes(api: Api, selector: str = "") -> tuple[Volume, ...]:
     """Return the volumes, sorted by name. selector: by labels."""
-    found = api.list("the volumes", "/api/v1/persistentvolumes", labelSelector=selector)
-    return tuple(sorted(map(_volume, found), key=lambda one: one.name))
+    manifests = api.list("the volumes", "/api/v1/persistentvolumes", labelSelector=selector)
+    return tuple(sorted(map(_parse_volume, manifests), key=lambda pv: pv.name))
 
 
 def volume(api: Api, name: str) -> Volume | None:
     """Return one volume; None if it does not exist."""
-    found = api.get(f"the volume {name}", f"/api/v1/persistentvolumes/{name}", optional=True)
-    return None if found is None else _volume(found)
+    manifest = api.get(f"the volume {name}", f"/api/v1/persistentvolumes/{name}", optional=True)
+    return None if manifest is None else _parse_volume(manifest)
 
 
 def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ...]:
     """Return the sorted PVCs of a namespace, or of all namespaces for "". selector: a label selector."""
-    where = f"namespaces/{namespace}/" if namespace else ""
-    found = api.list(
+    namespace_path = f"namespaces/{namespace}/" if namespace else ""
+    manifests = api.list(
         f"the PVCs of {namespace or 'all namespaces'}",
-        f"/api/v1/{where}persistentvolumeclaims",
+        f"/api/v1/{namespace_path}persistentvolumeclaims",
         labelSelector=selector,
     )
-    return tuple(sorted(map(claim_of, found), key=lambda one: (one.namespace, one.name)))
+    return tuple(sorted(map(claim_of, manifests), key=lambda pvc: (pvc.namespace, pvc.name)))
 
 
 def unbound(api: Api, selector: str = "") -> tuple[Claim, ...]:
     """Return the PVCs that are not Bound, except those waiting for a first consumer. selector: a label selector."""
-    late = {one.name for one in classes(api) if one.waits_for_pod}
-    wanted = {
+    late_binding_classes = {entry.name for entry in classes(api) if entry.waits_for_pod}
+    mounted_pvcs = {
         (part(item, "metadata")["namespace"], name)
         for item in api.list("the pods", "/api/v1/pods")
-        for name in _mounted(part(item, "spec"))
+        for name in _get_pvc_names(part(item, "spec"))
     }
     return tuple(
-        one
-        for one in claims(api, selector=selector)
-        if one.phase != "Bound"
+        pvc
+        for pvc in claims(api, selector=selector)
+        if pvc.phase != "Bound"
         and not (
-            one.phase == "Pending" and one.class_name in late and (one.namespace, one.name) not in wanted
+            pvc.phase == "Pending"
+            and pvc.class_name in late_binding_classes
+            and (pvc.namespace, pvc.name) not in mounted_pvcs
         )
     )
 
 
 def mounted(api: Api, namespace: str) -> Mapping[str, tuple[str, ...]]:
     """Return the names of the PVCs that each pod of a namespace mounts, by the pod's name."""
-    found = api.list(f"the pods of {namespace}", f"/api/v1/namespaces/{namespace}/pods")
-    return {part(item, "metadata")["name"]: _mounted(part(item, "spec")) for item in found}
+    manifests = api.list(f"the pods of {namespace}", f"/api/v1/namespaces/{namespace}/pods")
+    return {part(item, "metadata")["name"]: _get_pvc_names(part(item, "spec")) for item in manifests}
 
 
 def deployments(api: Api) -> tuple[Deployment, ...]:
     """Return the Deployments of all namespaces, sorted."""
-    found = api.list("the Deployments", "/apis/apps/v1/deployments")
-    return tuple(sorted(map(_deployment, found), key=lambda one: (one.namespace, one.name)))
+    manifests = api.list("the Deployments", "/apis/apps/v1/deployments")
+    return tuple(
+        sorted(
+            map(_parse_deployment, manifests), key=lambda deployment: (deployment.namespace, deployment.name)
+        )
+    )
 
 
 def storage_class(item: JsonObject) -> StorageClass:
     """Return the StorageClass of an API object."""
     metadata = part(item, "metadata")
-    notes = part(metadata, "annotations")
+    class_annotations = part(metadata, "annotations")
     return StorageClass(
         name=metadata["name"],
         provisioner=item.get("provisioner", ""),
-        default=any(notes.get(key) == "true" for key in _DEFAULT),
+        default=any(class_annotations.get(key) == "true" for key in _DEFAULT),
         reclaim_policy=item.get("reclaimPolicy") or "Delete",
         binding_mode=item.get("volumeBindingMode") or "Immediate",
     )
 
 
-def _volume(item: JsonObject) -> Volume:
+def _parse_volume(item: JsonObject) -> Volume:
     spec = part(item, "spec")
     claim = part(spec, "claimRef")
     return Volume(
@@ -190,20 +196,20 @@ def _volume(item: JsonObject) -> Volume:
         access_modes=tuple(spec.get("accessModes") or ()),
         class_name=spec.get("storageClassName") or "",
         claim=f"{claim['namespace']}/{claim['name']}" if claim else "",
-        node=_only_node(spec),
+        node=_get_pinned_node(spec),
     )
 
 
-def _only_node(spec: JsonObject) -> str:
+def _get_pinned_node(spec: JsonObject) -> str:
     terms = parts(spec, "nodeAffinity", "required", "nodeSelectorTerms")
     rules = (
         rule for term in terms for rule in parts(term, "matchExpressions") if rule.get("operator") == "In"
     )
     # Local CSI drivers have keys of their own, such as "topology.topolvm.io/node" and "openebs.io/nodename".
-    of_nodes = (
+    node_rules = (
         rule for rule in rules if rule["key"].endswith(("/hostname", "/node", "/nodename", "/nodeid"))
     )
-    nodes = {str(value) for rule in of_nodes for value in rule["values"]}
+    nodes = {str(value) for rule in node_rules for value in rule["values"]}
     return nodes.pop() if len(nodes) == 1 else ""
 
 
@@ -221,17 +227,19 @@ def claim_of(item: JsonObject) -> Claim:
     )
 
 
-def _deployment(item: JsonObject) -> Deployment:
+def _parse_deployment(item: JsonObject) -> Deployment:
     metadata, spec = part(item, "metadata"), part(item, "spec")
     return Deployment(
         namespace=metadata["namespace"],
         name=metadata["name"],
         replicas=spec.get("replicas", 1),
         strategy=part(spec, "strategy").get("type", "RollingUpdate"),
-        claims=_mounted(part(spec, "template", "spec")),
+        claims=_get_pvc_names(part(spec, "template", "spec")),
     )
 
 
-def _mounted(pod: JsonObject) -> tuple[str, ...]:
-    claims = (part(one, "persistentVolumeClaim").get("claimName") for one in parts(pod, "volumes"))
-    return tuple(str(one) for one in claims if one)
+def _get_pvc_names(pod: JsonObject) -> tuple[str, ...]:
+    claims = (
+        part(pod_volume, "persistentVolumeClaim").get("claimName") for pod_volume in parts(pod, "volumes")
+    )
+    return tuple(str(name) for name in claims if name)

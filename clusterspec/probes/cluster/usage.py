@@ -37,26 +37,26 @@ def of_pods(api: Api, namespace: str) -> tuple[PodUsage, ...]:
     Raises CannotObserve also without a metrics-server (404, 503).
     """
     path = f"/apis/metrics.k8s.io/v1beta1/namespaces/{namespace}/pods"
-    found = api.list(f"the metrics of the pods of {namespace}", path)
-    return tuple(sorted(map(_usage, found), key=lambda one: one.name))
+    metrics = api.list(f"the metrics of the pods of {namespace}", path)
+    return tuple(sorted(map(_parse_usage, metrics), key=lambda usage: usage.name))
 
 
 def top_nodes(workstation: Vantage, kubeconfig: Path) -> tuple[str, ...]:
     """Return the names of the nodes that `kubectl top nodes` lists, in its order; none if it fails."""
     need(Right("list", "nodes"), Right("list", "nodes.metrics.k8s.io"))
-    done = workstation.run(("kubectl", f"--kubeconfig={kubeconfig}", "top", "nodes", "--no-headers"))
-    return tuple(line.split()[0] for line in done.stdout.splitlines())
+    process = workstation.run(("kubectl", f"--kubeconfig={kubeconfig}", "top", "nodes", "--no-headers"))
+    return tuple(line.split()[0] for line in process.stdout.splitlines())
 
 
-def _usage(item: JsonObject) -> PodUsage:
+def _parse_usage(item: JsonObject) -> PodUsage:
     return PodUsage(
         namespace=item["metadata"]["namespace"],
         name=item["metadata"]["name"],
-        cpu_cores=float(_sum(item, "cpu")),
-        memory_bytes=int(_sum(item, "memory")),
+        cpu_cores=float(_sum_usage(item, "cpu")),
+        memory_bytes=int(_sum_usage(item, "memory")),
     )
 
 
-def _sum(item: JsonObject, resource: str) -> Decimal:
+def _sum_usage(item: JsonObject, resource: str) -> Decimal:
     parse = cast("Any", kubernetes.utils).parse_quantity
-    return Decimal(sum(parse(one["usage"][resource]) for one in item["containers"]))
+    return Decimal(sum(parse(container["usage"][resource]) for container in item["containers"]))

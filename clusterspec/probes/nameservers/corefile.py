@@ -44,11 +44,13 @@ class ClusterDns:
 def cluster_dns(api: Api, namespace: str) -> ClusterDns:
     """Return the details of a running CoreDNS pod. Raises CannotObserve."""
     what = "the cluster DNS"
-    found = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector="k8s-app=kube-dns")
-    running = [part(each, "spec") for each in found if part(each, "status").get("phase") == "Running"]
+    pods = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector="k8s-app=kube-dns")
+    running = [part(pod, "spec") for pod in pods if part(pod, "status").get("phase") == "Running"]
     if not running:
         raise CannotObserve(what, api.vantage.name, "no CoreDNS pod is running")
-    return ClusterDns(parts(running[0], "containers")[0]["image"], running[0]["nodeName"], _corefile(api))
+    return ClusterDns(
+        parts(running[0], "containers")[0]["image"], running[0]["nodeName"], _read_corefile(api)
+    )
 
 
 def answered_by(vantage: Vantage, address: str) -> frozenset[str]:
@@ -61,7 +63,7 @@ def answered_by(vantage: Vantage, address: str) -> frozenset[str]:
 
 def forwarded(api: Api, zone: str) -> str:
     """Return the last address in the `forward` line of a zone's block; "" without one. Raises CannotObserve."""
-    block = _corefile(api).partition(f"{zone}:53")[2]
+    block = _read_corefile(api).partition(f"{zone}:53")[2]
     forwards = [line.split() for line in block.splitlines() if line.strip().startswith("forward ")]
     return forwards[0][-1] if forwards else ""
 
@@ -71,6 +73,6 @@ def loops(api: Api) -> bool:
     return forwarded(api, ".").startswith("127.")
 
 
-def _corefile(api: Api) -> str:
-    found = api.get("the configuration of CoreDNS", _PATH) or {}
-    return str(part(found, "data").get("Corefile", ""))
+def _read_corefile(api: Api) -> str:
+    config_map = api.get("the configuration of CoreDNS", _PATH) or {}
+    return str(part(config_map, "data").get("Corefile", ""))

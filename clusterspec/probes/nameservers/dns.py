@@ -59,17 +59,17 @@ class Answer:
 
     def data(self, rdtype: str) -> tuple[str, ...]:
         """Return the data of the answer's records of one type, sorted."""
-        return _data(self.records, rdtype)
+        return _extract_data(self.records, rdtype)
 
     def referred_to(self, zone: str) -> tuple[str, ...]:
         """Return the name servers of a zone that the authority section names, sorted; without the last dot."""
         owned = (record for record in self.authority if record.split(" ", 1)[0] == f"{zone.rstrip('.')}.")
-        return tuple(name.rstrip(".").lower() for name in _data(owned, "NS"))
+        return tuple(name.rstrip(".").lower() for name in _extract_data(owned, "NS"))
 
     def glue(self, name: str) -> tuple[str, ...]:
         """Return the IPv4 addresses of a name in the additional section, sorted."""
-        return _data(
-            (one for one in self.additional if one.split(" ", 1)[0].rstrip(".").lower() == name), "A"
+        return _extract_data(
+            (record for record in self.additional if record.split(" ", 1)[0].rstrip(".").lower() == name), "A"
         )
 
     def __str__(self) -> str:
@@ -116,23 +116,25 @@ def queries(
 
     Where the vantage point has TCP only, they share a connection (RFC 7766): each would be a login by ssh.
     """
-    left, found = deque(questions), dict[tuple[str, str], Answer | NetworkFailure]()
+    pending, answers = deque(questions), dict[tuple[str, str], Answer | NetworkFailure]()
     flags = dns.flags.RD if recurse else 0
-    while left:
+    while pending:
         if not isinstance(vantage, DatagramVantage):
             # After a failure, the query is repeated on its own connection to classify the error.
             with (
                 suppress(dns.exception.DNSException, OSError, EOFError),
                 vantage.dial(server, port, timeout=timeout) as sock,
             ):
-                while left:
-                    question, began = dns.message.make_query(*left[0], flags=flags), time.monotonic()
-                    found[left[0]] = _answer(_over_tcp(question, sock, timeout), "tcp", began)
-                    left.popleft()
-        if left:
-            asked = left.popleft()
-            found[asked] = query(vantage, server, *asked, timeout=timeout, port=port, recurse=recurse)
-    return found
+                while pending:
+                    question, started_at = dns.message.make_query(*pending[0], flags=flags), time.monotonic()
+                    answers[pending[0]] = _answer(_query_over_tcp(question, sock, timeout), "tcp", started_at)
+                    pending.popleft()
+        if pending:
+            name_and_type = pending.popleft()
+            answers[name_and_type] = query(
+                vantage, server, *name_and_type, timeout=timeout, port=port, recurse=recurse
+            )
+    return answers
 
 
 def transports(vantage: Vantage) -> frozenset[str]:
@@ -158,11 +160,11 @@ def exchange(
     vantage: Vantage, server: str, question: dns.message.Message, *, tcp: bool, timeout: float, port: int
 ) -> Answer | NetworkFailure:
     """Send any message, and return the reply. Raises CannotObserve as `Vantage.dial`."""
-    began = time.monotonic()
+    started_at = time.monotonic()
     try:
         if tcp or not isinstance(vantage, DatagramVantage):
             with vantage.dial(server, port, timeout=timeout) as sock:
-                return _answer(_over_tcp(question, sock, timeout), "tcp", began)
+                return _answer(_query_over_tcp(question, sock, timeout), "tcp", started_at)
         with vantage.dial_udp(server, port, timeout=timeout) as sock:
             reply = dns.query.udp(
                 question,
@@ -171,7 +173,7 @@ def exchange(
                 port=port,
                 sock=sock,
             )
-            return _answer(reply, "udp", began)
+            return _answer(reply, "udp", started_at)
     except dns.exception.Timeout:
         return record_timeout(timeout)
     except dns.exception.DNSException as error:
@@ -183,33 +185,35 @@ def exchange(
         return failure
 
 
-def _over_tcp(question: dns.message.Message, sock: socket.socket, timeout: float) -> dns.message.Message:
+def _query_over_tcp(
+    question: dns.message.Message, sock: socket.socket, timeout: float
+) -> dns.message.Message:
     sock.settimeout(0.0)  # dnspython waits itself, for `timeout` seconds in total
     return dns.query.tcp(question, "", timeout=deadlines.scale_timeout(timeout), sock=sock)
 
 
-def _answer(reply: dns.message.Message, transport: str, began: float) -> Answer:
+def _answer(reply: dns.message.Message, transport: str, started_at: float) -> Answer:
     return Answer(
         rcode=dns.rcode.to_text(reply.rcode()),
-        records=_texts(reply.answer),
-        authority=_texts(reply.authority),
+        records=_format_records(reply.answer),
+        authority=_format_records(reply.authority),
         authoritative=bool(reply.flags & dns.flags.AA),
         truncated=bool(reply.flags & dns.flags.TC),
         transport=transport,
         opcode=dns.opcode.to_text(reply.opcode()),
-        additional=_texts(reply.additional),
+        additional=_format_records(reply.additional),
         size=len(reply.wire or b""),
         ttl=min((rrset.ttl for rrset in reply.answer), default=None),
-        seconds=time.monotonic() - began,
+        seconds=time.monotonic() - started_at,
     )
 
 
-def _data(records: Iterable[str], rdtype: str) -> tuple[str, ...]:
+def _extract_data(records: Iterable[str], rdtype: str) -> tuple[str, ...]:
     parts = (record.split(" ", 2) for record in records)
     return tuple(data for _name, kind, data in parts if kind == rdtype.upper())
 
 
-def _texts(section: Iterable[RRset]) -> tuple[str, ...]:
+def _format_records(section: Iterable[RRset]) -> tuple[str, ...]:
     # to_text() has one record per line: "NAME TTL CLASS TYPE DATA"
     lines = (line.split(" ", 4) for rrset in section for line in rrset.to_text().splitlines())
     return tuple(sorted(f"{name} {rdtype} {data}" for name, _ttl, _class, rdtype, data in lines))

@@ -26,32 +26,36 @@ def addresses(vantage: Vantage, name: str) -> tuple[str, ...]:
         if isinstance(vantage, LocalVantage):
             return tuple(sorted(namespaces.addresses(None, name, _TIMEOUT, ())))
         if isinstance(vantage, NamespaceVantage) and vantage.nameservers:
-            space = Path("/run/netns", vantage.namespace)
-            return tuple(sorted(namespaces.addresses(space, name, _TIMEOUT, vantage.nameservers)))
+            namespace_path = Path("/run/netns", vantage.namespace)
+            return tuple(sorted(namespaces.addresses(namespace_path, name, _TIMEOUT, vantage.nameservers)))
     except CannotResolve:
         return ()
     except namespaces.CannotEnter as error:
-        raise CannotObserve(f"the name {name}", vantage.name, f"cannot enter its namespace: {error}") from None
-    done = vantage.run(("getent", "ahosts", "--", name))
-    if done.returncode not in {0, _NOT_FOUND}:
-        raise CannotObserve(f"the name {name}", vantage.name, str(done))
+        raise CannotObserve(
+            f"the name {name}", vantage.name, f"cannot enter its namespace: {error}"
+        ) from None
+    process = vantage.run(("getent", "ahosts", "--", name))
+    if process.returncode not in {0, _NOT_FOUND}:
+        raise CannotObserve(f"the name {name}", vantage.name, str(process))
     try:
-        found = {ip_address(line.split()[0]) for line in done.stdout.splitlines() if line.strip()}
+        resolved_addresses = {
+            ip_address(line.split()[0]) for line in process.stdout.splitlines() if line.strip()
+        }
     except ValueError:
         raise CannotObserve(
-            f"the name {name}", vantage.name, f"getent prints {done.stdout[:100]!r}"
+            f"the name {name}", vantage.name, f"getent prints {process.stdout[:100]!r}"
         ) from None
-    return tuple(sorted(map(str, found)))
+    return tuple(sorted(map(str, resolved_addresses)))
 
 
 def at_server(
     vantage: Vantage, name: str, server: str, port: int = dns.PORT
 ) -> tuple[str, ...] | NetworkFailure:
     """Return the addresses that one name server has for a name, sorted; in at most 10 s."""
-    found: list[str] = []
+    resolved_addresses: list[str] = []
     for kind in ("A", "AAAA"):
         answer = dns.query(vantage, server, name, kind, port=port)
         if isinstance(answer, NetworkFailure):
             return answer
-        found += answer.data(kind)
-    return tuple(sorted(found))
+        resolved_addresses += answer.data(kind)
+    return tuple(sorted(resolved_addresses))

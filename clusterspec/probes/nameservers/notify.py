@@ -117,21 +117,21 @@ def parse(text: str) -> Traffic:
     """Decode the output of `tcpdump -x -tt`, in which each packet starts with its IPv4 header."""
     notifications: list[Notification] = []
     others = 0
-    for packet in _packets(text):
-        port, payload = _port_and_payload(packet)
+    for packet in _parse_packets(text):
+        port, payload = _split_packet(packet)
         if len(payload) < _DNS_HEADER:
             continue
         # Over TCP the length comes first, in this segment or in one of its own.
         messages = (payload,) if packet[9] == _UDP else (payload[2:], payload)
         if port == _DNS_PORT and any(map(_is_notify, messages)):
-            source, destination = (str(IPv4Address(packet[at : at + 4])) for at in (12, 16))
+            source, destination = (str(IPv4Address(packet[offset : offset + 4])) for offset in (12, 16))
             notifications.append(Notification(source, destination))
         else:
             others += 1
     return Traffic(tuple(notifications), others)
 
 
-def _port_and_payload(packet: bytes) -> tuple[bytes, bytes]:
+def _split_packet(packet: bytes) -> tuple[bytes, bytes]:
     """Return the destination port of an IPv4 packet and what UDP or TCP carries; empty for other protocols."""
     if packet[0] >> 4 != _IPV4 or packet[9] not in {_UDP, _TCP}:
         return b"", b""
@@ -150,7 +150,7 @@ def _is_notify(wire: bytes) -> bool:
     return is_request and message.opcode() == dns.opcode.NOTIFY and len(message.question) == 1
 
 
-def _packets(text: str) -> Iterator[bytes]:
+def _parse_packets(text: str) -> Iterator[bytes]:
     for part in _PACKET.split(text):
         data = bytes.fromhex("".join(line.replace(" ", "") for line in _LINE.findall(part)))
         if len(data) >= 20 + _UDP_HEADER:

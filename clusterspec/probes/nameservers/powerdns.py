@@ -39,8 +39,8 @@ SETTINGS = (
     "xfr-cycle-interval",
 )
 """The settings that are read; others have passwords."""
-_LONG = 60.0
-_CYCLE = 60
+_COMMAND_SECONDS = 60.0
+_DEFAULT_CYCLE_SECONDS = 60
 """PowerDNS' default for the interval at which it looks for changed zones, in seconds."""
 _SETTING = re.compile(r"^(?:# )?([a-z0-9-]+)=(.*)$", re.MULTILINE)
 _KIND = re.compile(r"^This is a (\w+) zone", re.MULTILINE)
@@ -61,8 +61,8 @@ class Pod:
     @property
     def kept_from_proxies(self) -> frozenset[str]:
         """The ports, as "53/UDP", that Cilium's proxies do not intercept."""
-        listed = self.annotations.get(DENYLIST, "").split(",")
-        return frozenset(each.strip() for each in listed if each.strip())
+        ports = self.annotations.get(DENYLIST, "").split(",")
+        return frozenset(port.strip() for port in ports if port.strip())
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name} on {self.node}"
@@ -92,67 +92,83 @@ def pod(api: Api, namespace: str, vip: str) -> Pod:
 
     """
     what = f"the pod behind {vip}"
-    service = next((one for one in _services(api, namespace) if vip in _external(one)), None)
+    service = next(
+        (
+            candidate
+            for candidate in _list_services(api, namespace)
+            if vip in _get_external_addresses(candidate)
+        ),
+        None,
+    )
     if service is None:
         raise CannotObserve(what, api.vantage.name, f"no Service of {namespace} has this address")
     selector = ",".join(f"{key}={value}" for key, value in sorted(part(service, "spec", "selector").items()))
-    found = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector)
-    for item in sorted((one for one in found if _ready(one)), key=lambda one: str(one["metadata"]["name"])):
+    pods = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector)
+    for item in sorted(
+        (candidate for candidate in pods if _is_ready(candidate)),
+        key=lambda candidate: str(candidate["metadata"]["name"]),
+    ):
         metadata = item["metadata"]
         return Pod(namespace, metadata["name"], item["spec"]["nodeName"], part(metadata, "annotations"))
-    raise CannotObserve(what, api.vantage.name, f"none of its {len(found)} pods is Ready")
+    raise CannotObserve(what, api.vantage.name, f"none of its {len(pods)} pods is Ready")
 
 
 def services(api: Api, namespace: str) -> tuple[Service, ...]:
     """Return the Services of the namespace, sorted by name. Raises CannotObserve."""
-    return tuple(sorted(map(_service, _services(api, namespace)), key=lambda one: one.name))
+    return tuple(
+        sorted(map(_parse_service, _list_services(api, namespace)), key=lambda service: service.name)
+    )
 
 
 def pod_security_level(api: Api, namespace: str) -> str:
     """Return the Pod Security Standard that a namespace enforces; "" for none. Raises CannotObserve."""
-    found = api.get(f"the namespace {namespace}", f"/api/v1/namespaces/{namespace}") or {}
-    return str(part(found, "metadata", "labels").get("pod-security.kubernetes.io/enforce", ""))
+    manifest = api.get(f"the namespace {namespace}", f"/api/v1/namespaces/{namespace}") or {}
+    return str(part(manifest, "metadata", "labels").get("pod-security.kubernetes.io/enforce", ""))
 
 
 def settings(inside: Vantage) -> Mapping[str, str]:
     """Return the `SETTINGS` of the running server, by name; `inside` is its pod. Raises CannotObserve."""
     what = "the settings of PowerDNS"
-    output = _output(inside, what, ("pdns_control", "current-config"))
-    found = {name: value.strip() for name, value in _SETTING.findall(output) if name in SETTINGS}
-    if not found:
+    output = _run_command(inside, what, ("pdns_control", "current-config"))
+    values = {name: value.strip() for name, value in _SETTING.findall(output) if name in SETTINGS}
+    if not values:
         raise CannotObserve(what, inside.name, "pdns_control lists none of the expected settings")
-    return found
+    return values
 
 
 def notify_interval(inside: Vantage) -> float:
     """Return the seconds between two checks for changed zones, for which a primary sends NOTIFY."""
-    found = settings(inside)
-    return float(found.get("xfr-cycle-interval") or found.get("slave-cycle-interval") or _CYCLE)
+    server_settings = settings(inside)
+    return float(
+        server_settings.get("xfr-cycle-interval")
+        or server_settings.get("slave-cycle-interval")
+        or _DEFAULT_CYCLE_SECONDS
+    )
 
 
 def networks(setting: str) -> frozenset[str]:
     """Return the networks in a setting like "10.0.0.0/8,100.64.0.3"; an address is a network too."""
-    found = (each.strip() for each in setting.split(","))
+    entries = (entry.strip() for entry in setting.split(","))
     return frozenset(
-        each if "/" in each else f"{each}/{128 if ':' in each else 32}" for each in found if each
+        entry if "/" in entry else f"{entry}/{128 if ':' in entry else 32}" for entry in entries if entry
     )
 
 
 def sysctl(inside: Vantage, setting: str) -> str:
     """Return the value of a sysctl in the pod. Raises CannotObserve."""
-    return _output(inside, setting, ("cat", f"/proc/sys/{setting.replace('.', '/')}")).strip()
+    return _run_command(inside, setting, ("cat", f"/proc/sys/{setting.replace('.', '/')}")).strip()
 
 
 def records(inside: Vantage, name: str) -> frozenset[Record]:
     """Return the records of a zone in the database. Raises CannotObserve also without any: every zone has an SOA."""
     what = f"the records of {name} in PowerDNS"
     try:
-        found = zone.parse(_output(inside, what, ("pdnsutil", "list-zone", name)))
+        zone_records = zone.parse(_run_command(inside, what, ("pdnsutil", "list-zone", name)))
     except ValueError as error:
         raise CannotObserve(what, inside.name, str(error)) from error
-    if not found:
+    if not zone_records:
         raise CannotObserve(what, inside.name, "the zone has no records")
-    return found
+    return zone_records
 
 
 def zone_kind(inside: Vantage, name: str) -> str:
@@ -160,11 +176,11 @@ def zone_kind(inside: Vantage, name: str) -> str:
 
     Raises CannotObserve.
     """
-    output = _output(inside, f"the zone {name}", ("pdnsutil", "show-zone", name))
-    found = _KIND.search(output)
-    if found is None:
+    output = _run_command(inside, f"the zone {name}", ("pdnsutil", "show-zone", name))
+    match = _KIND.search(output)
+    if match is None:
         raise CannotObserve(f"the zone {name}", inside.name, output[:200])
-    return found[1]
+    return match[1]
 
 
 def counters(vantage: Vantage, port: int) -> Mapping[str, int]:
@@ -177,42 +193,44 @@ def counters(vantage: Vantage, port: int) -> Mapping[str, int]:
     reply = http.get(vantage, f"http://{LOOPBACK}:{port}/metrics")
     if not isinstance(reply, Response) or reply.status != _OK:
         raise CannotObserve(what, vantage.name, str(reply))
-    found = {name: int(value) for name, value in _COUNTER.findall(reply.text)}
-    if not found:
+    values = {name: int(value) for name, value in _COUNTER.findall(reply.text)}
+    if not values:
         raise CannotObserve(what, vantage.name, "the response contains no counters")
-    return found
+    return values
 
 
-def _output(inside: Vantage, what: str, argv: tuple[str, ...]) -> str:
-    done: Completed = inside.run(argv, timeout=_LONG)
-    if done.returncode:
+def _run_command(inside: Vantage, what: str, argv: tuple[str, ...]) -> str:
+    process: Completed = inside.run(argv, timeout=_COMMAND_SECONDS)
+    if process.returncode:
         # Its output is left out: it may have a password.
         raise CannotObserve(
-            what, inside.name, f"`{' '.join(argv)}` exited with status {done.returncode}: {done.stderr[:200]}"
+            what,
+            inside.name,
+            f"`{' '.join(argv)}` exited with status {process.returncode}: {process.stderr[:200]}",
         )
-    return done.stdout
+    return process.stdout
 
 
-def _services(api: Api, namespace: str) -> list[JsonObject]:
+def _list_services(api: Api, namespace: str) -> list[JsonObject]:
     return api.list(f"the Services of {namespace}", f"/api/v1/namespaces/{namespace}/services")
 
 
-def _external(service: JsonObject) -> tuple[str, ...]:
-    given = parts(service, "status", "loadBalancer", "ingress")
-    return tuple(sorted(str(one.get("ip") or one.get("hostname", "")) for one in given))
+def _get_external_addresses(service: JsonObject) -> tuple[str, ...]:
+    ingress = parts(service, "status", "loadBalancer", "ingress")
+    return tuple(sorted(str(entry.get("ip") or entry.get("hostname", "")) for entry in ingress))
 
 
-def _service(service: JsonObject) -> Service:
+def _parse_service(service: JsonObject) -> Service:
     spec = part(service, "spec")
-    ports = (f"{one['port']}/{one.get('protocol', 'TCP')}" for one in parts(spec, "ports"))
+    ports = (f"{port['port']}/{port.get('protocol', 'TCP')}" for port in parts(spec, "ports"))
     name, kind = service["metadata"]["name"], str(spec.get("type", ""))
     policy = str(spec.get("externalTrafficPolicy", ""))
-    return Service(name, kind, policy, tuple(sorted(ports)), _external(service))
+    return Service(name, kind, policy, tuple(sorted(ports)), _get_external_addresses(service))
 
 
-def _ready(item: JsonObject) -> bool:
+def _is_ready(item: JsonObject) -> bool:
     conditions = parts(item, "status", "conditions")
-    return any(one["type"] == "Ready" and one["status"] == "True" for one in conditions)
+    return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions)
 
 
 def update_keys(inside: Vantage) -> Mapping[str, str]:
@@ -220,7 +238,7 @@ def update_keys(inside: Vantage) -> Mapping[str, str]:
     what = "the TSIG keys"
     lines = [
         line.split()
-        for line in _output(inside, what, ("pdnsutil", "list-tsig-keys")).splitlines()
+        for line in _run_command(inside, what, ("pdnsutil", "list-tsig-keys")).splitlines()
         if line.strip()
     ]
     if any(len(line) != len(("name", "algorithm", "key")) for line in lines):
@@ -230,5 +248,5 @@ def update_keys(inside: Vantage) -> Mapping[str, str]:
 
 def zone_settings(inside: Vantage, name: str) -> Mapping[str, str]:
     """Return the kind of a zone, and its metadata such as ALLOW-AXFR-FROM. Raises CannotObserve."""
-    output = _output(inside, f"the metadata of {name}", ("pdnsutil", "get-meta", name))
+    output = _run_command(inside, f"the metadata of {name}", ("pdnsutil", "get-meta", name))
     return {"kind": zone_kind(inside, name), **dict(_METADATA.findall(output))}

@@ -68,26 +68,28 @@ def hosts(api: Api, domain: str, selector: str = "") -> tuple[Host, ...]:
 
 def hosts_of(routes: Iterable[Ingress], domain: str) -> tuple[Host, ...]:
     """Return the hosts of Ingresses and routes in the domain, sorted."""
-    found = {
+    domain_hosts = {
         Host(host.lower(), route.namespace, route.name, route.kind if isinstance(route, Route) else "Ingress")
         for route in routes
-        for host in _hosts(route)
+        for host in _get_published_hosts(route)
         if f".{host.lower()}".endswith(f".{domain}")
     }
-    return tuple(sorted(found))
+    return tuple(sorted(domain_hosts))
 
 
 def ownership_records(records: Iterable[Record]) -> tuple[OwnershipRecord, ...]:
     """Return external-dns' ownership TXT records among these records, sorted."""
-    return tuple(sorted(found for one in records if (found := _ownership(one)) is not None))
+    return tuple(
+        sorted(ownership for record in records if (ownership := _parse_ownership(record)) is not None)
+    )
 
 
-def _hosts(ingress: Ingress) -> set[str]:
+def _get_published_hosts(ingress: Ingress) -> set[str]:
     """Return the hosts that external-dns publishes: those of the rules and of `tls`."""
     return {*ingress.hosts, *ingress.tls}
 
 
-def _ownership(record: Record) -> OwnershipRecord | None:
+def _parse_ownership(record: Record) -> OwnershipRecord | None:
     if record.rdtype != "TXT":
         return None
     labels = dict(_LABEL.findall(record.data))

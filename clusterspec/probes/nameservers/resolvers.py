@@ -41,7 +41,7 @@ class Resolver:
 
     def is_in(self, networks: Iterable[IPv4Network]) -> bool:
         """Whether its address is in one of these IPv4 networks."""
-        return ":" not in self.address and any(IPv4Address(self.address) in each for each in networks)
+        return ":" not in self.address and any(IPv4Address(self.address) in network for network in networks)
 
     def __str__(self) -> str:
         return f"{self.address}: {self.answer}"
@@ -60,10 +60,10 @@ def resolvers(node: Vantage, name: str, upstream: Iterable[str] | None = None) -
         CannotObserve: the node has no readable resolv.conf.
 
     """
-    done = node.run(["cat", _FILE])
-    if done.returncode:
-        raise CannotObserve("the resolvers of the node", node.name, done.stderr.strip())
-    servers: list[str] = _SERVER.findall(done.stdout)
+    process = node.run(["cat", _FILE])
+    if process.returncode:
+        raise CannotObserve("the resolvers of the node", node.name, process.stderr.strip())
+    servers: list[str] = _SERVER.findall(process.stdout)
     if any(map(_is_local, servers)):
         servers += (
             _SERVER.findall(node.run(["cat", _BEHIND_RESOLVED]).stdout) if upstream is None else upstream

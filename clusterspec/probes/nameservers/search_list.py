@@ -50,19 +50,19 @@ class ResolvConf:
     @classmethod
     def parse(cls, text: str) -> ResolvConf:
         """Read the file; of several lines `search` or `domain`, the last one counts."""
-        found = cls(())
+        config = cls(())
         for line in text.splitlines():
             match line.split():
                 case ["nameserver", server, *_]:
-                    found = replace(found, servers=(*found.servers, server))
+                    config = replace(config, servers=(*config.servers, server))
                 case ["search" | "domain", *domains]:
-                    named = (domain.rstrip(".").lower() for domain in domains)
-                    found = replace(found, search=tuple(filter(None, named)))
+                    normalized = (domain.rstrip(".").lower() for domain in domains)
+                    config = replace(config, search=tuple(filter(None, normalized)))
                 case ["options", *_] if ndots := _NDOTS.findall(line):
-                    found = replace(found, ndots=int(ndots[-1]))
+                    config = replace(config, ndots=int(ndots[-1]))
                 case _:
                     pass
-        return found
+        return config
 
     def order(self, name: str) -> tuple[str, ...]:
         """Return the domains below which a name is tried, in turn; "" for the name itself."""
@@ -101,44 +101,52 @@ def look_up(vantage: Vantage, name: str, *, timeout: float = 5.0) -> Lookup | Ne
     """
     if _is_address(name):
         return Lookup(name, (name,), as_written=(name,))
-    done = vantage.run(["cat", "/etc/resolv.conf"])
-    settings = ResolvConf.parse(done.stdout)
-    if done.returncode or not settings.servers:
-        raise CannotObserve("its resolv.conf", vantage.name, done.stderr.strip() or "it names no server")
+    process = vantage.run(["cat", "/etc/resolv.conf"])
+    settings = ResolvConf.parse(process.stdout)
+    if process.returncode or not settings.servers:
+        raise CannotObserve("its resolv.conf", vantage.name, process.stderr.strip() or "it names no server")
     *first, last = settings.servers
     for server in first:
-        if isinstance(found := _at(vantage, server, settings, name, timeout), Lookup):
-            return found
-    return _at(vantage, last, settings, name, timeout)
+        if isinstance(lookup := _resolve_at_server(vantage, server, settings, name, timeout), Lookup):
+            return lookup
+    return _resolve_at_server(vantage, last, settings, name, timeout)
 
 
-def _at(
+def _resolve_at_server(
     vantage: Vantage, server: str, settings: ResolvConf, name: str, timeout: float
 ) -> Lookup | NetworkFailure:
     # One question first: a silent server would cost a timeout for each of the others.
     if isinstance(first := dns.query(vantage, server, name, "A", timeout=timeout), NetworkFailure):
         return first
-    tried = {domain: f"{name}.{domain}" for domain in settings.order(name)} | {"": name}
-    questions = [(each, rdtype) for each in tried.values() for rdtype in _TYPES]
+    candidates = {domain: f"{name}.{domain}" for domain in settings.order(name)} | {"": name}
+    questions = [(hostname, rdtype) for hostname in candidates.values() for rdtype in _TYPES]
     answers = dns.queries(vantage, server, questions, timeout=timeout, recurse=True)
-    by_domain = {domain: [answers[each, rdtype] for rdtype in _TYPES] for domain, each in tried.items()}
-    domain = next((domain for domain, found in by_domain.items() if _records(found)), "")
-    found = Lookup(
-        name, _addresses(by_domain[domain]), "", as_written=_addresses(by_domain[""]), ndots=settings.ndots
+    by_domain = {
+        domain: [answers[hostname, rdtype] for rdtype in _TYPES] for domain, hostname in candidates.items()
+    }
+    domain = next(
+        (domain for domain, domain_answers in by_domain.items() if _collect_records(domain_answers)), ""
     )
-    if domain := _searched(name, domain, by_domain[domain]):
+    lookup = Lookup(
+        name,
+        _collect_addresses(by_domain[domain]),
+        "",
+        as_written=_collect_addresses(by_domain[""]),
+        ndots=settings.ndots,
+    )
+    if domain := _find_matched_domain(name, domain, by_domain[domain]):
         unknown = [(made_up(domain), rdtype) for rdtype in _TYPES]
-        below = dns.queries(vantage, server, unknown, timeout=timeout, recurse=True)
-        return replace(found, domain=domain, by_wildcard=bool(_records(below.values())))
-    return found
+        wildcard_answers = dns.queries(vantage, server, unknown, timeout=timeout, recurse=True)
+        return replace(lookup, domain=domain, by_wildcard=bool(_collect_records(wildcard_answers.values())))
+    return lookup
 
 
-def _searched(name: str, domain: str, answers: Iterable[Answer | NetworkFailure]) -> str:
+def _find_matched_domain(name: str, domain: str, answers: Iterable[Answer | NetworkFailure]) -> str:
     """Return the search domain that matched.
 
     The CoreDNS autopath plugin walks the search list itself and answers the first query with a CNAME.
     """
-    aliases = (record.split(" ") for record in _records(answers) if " CNAME " in record)
+    aliases = (record.split(" ") for record in _collect_records(answers) if " CNAME " in record)
     for owner, _, target in aliases if domain else ():
         if owner.lower() == f"{name}.{domain}.".lower() and target.lower().startswith(f"{name.lower()}."):
             return target[len(name) :].strip(".").lower()
@@ -157,46 +165,49 @@ def misleading(lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, .
     name with neither is assumed to rely on the search list.
     """
     misled: dict[str, dict[str, tuple[str, ...]]] = {}
-    for node, found in sorted(lookups.items()):
-        right = at_node.get(node) or found.as_written
-        if found.by_wildcard and right and set(right).isdisjoint(found.addresses):
-            misled.setdefault(found.domain, {})[node] = right
+    for node, lookup in sorted(lookups.items()):
+        expected = at_node.get(node) or lookup.as_written
+        if lookup.by_wildcard and expected and set(expected).isdisjoint(lookup.addresses):
+            misled.setdefault(lookup.domain, {})[node] = expected
     for domain, nodes in misled.items():
         node = next(iter(nodes))
-        found, where = lookups[node], "every node" if nodes.keys() == lookups.keys() else ", ".join(nodes)
-        said = (
-            f"pods on {where} have the search domain {domain}, whose wildcard also matches external hostnames: "
-            f"{found.name} is {', '.join(found.addresses) or 'an alias without an address'} in a pod, "
+        lookup, node_names = (
+            lookups[node],
+            "every node" if nodes.keys() == lookups.keys() else ", ".join(nodes),
+        )
+        message = (
+            f"pods on {node_names} have the search domain {domain}, whose wildcard also matches external hostnames: "
+            f"{lookup.name} is {', '.join(lookup.addresses) or 'an alias without an address'} in a pod, "
             f"and {', '.join(nodes[node])} on its node"
         )
         advice = (
             f"Remove {domain} from the nodes' DNS search list, or delete the wildcard record. "
             "Existing pods keep their search list until they are recreated."
         )
-        evidence = f"With ndots:{found.ndots}, a pod asks for {found.name}.{domain} before {found.name}."
+        evidence = f"With ndots:{lookup.ndots}, a pod asks for {lookup.name}.{domain} before {lookup.name}."
         yield Finding.of(
-            WILDCARD_IN_SEARCH_LIST, Ref("Name", "", f"*.{domain}"), said, evidence, remediation=advice
+            WILDCARD_IN_SEARCH_LIST, Ref("Name", "", f"*.{domain}"), message, evidence, remediation=advice
         )
 
 
 def wildcard_of(domain: str, answers: Iterable[Answer | NetworkFailure]) -> Iterator[Finding]:
     """Yield a finding if the domain's name server returned records for a random hostname."""
-    if records := _records(answers):
+    if records := _collect_records(answers):
         data = ", ".join(dict.fromkeys(record.split(" ", 2)[2] for record in records))
-        said = (
+        message = (
             f"a wildcard answers every unknown name with {data}; "
             f"a pod with the search domain {domain} would resolve external hostnames to it too"
         )
-        yield Finding.of(WILDCARD_IN_ZONE, Ref("Name", "", f"*.{domain}"), said)
+        yield Finding.of(WILDCARD_IN_ZONE, Ref("Name", "", f"*.{domain}"), message)
 
 
-def _records(answers: Iterable[Answer | NetworkFailure]) -> list[str]:
-    good = (answer for answer in answers if isinstance(answer, Answer) and answer.rcode == "NOERROR")
-    return [record for answer in good for record in answer.records]
+def _collect_records(answers: Iterable[Answer | NetworkFailure]) -> list[str]:
+    successful = (answer for answer in answers if isinstance(answer, Answer) and answer.rcode == "NOERROR")
+    return [record for answer in successful for record in answer.records]
 
 
-def _addresses(answers: Iterable[Answer | NetworkFailure]) -> tuple[str, ...]:
-    fields = (record.split(" ", 2) for record in _records(answers))
+def _collect_addresses(answers: Iterable[Answer | NetworkFailure]) -> tuple[str, ...]:
+    fields = (record.split(" ", 2) for record in _collect_records(answers))
     return tuple(sorted({data for _, rdtype, data in fields if rdtype in _TYPES}))
 
 

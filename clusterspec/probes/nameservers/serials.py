@@ -25,7 +25,7 @@ class Soa:
     minimum: int
 
     def __str__(self) -> str:
-        times = ((each, getattr(self, each)) for each in ("refresh", "retry", "expire", "minimum"))
+        times = ((timer, getattr(self, timer)) for timer in ("refresh", "retry", "expire", "minimum"))
         return f"serial {self.serial}, {', '.join(f'{name} {time} s' for name, time in times)}, from {self.mname}"
 
 

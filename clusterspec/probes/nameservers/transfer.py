@@ -35,7 +35,7 @@ _HEADER, _LENGTH = 12, 2
 _CHUNK = 1 << 16
 
 
-def _type(kind: int) -> str:
+def _format_type(kind: int) -> str:
     return dns.rdatatype.to_text(dns.rdatatype.RdataType.make(kind))
 
 
@@ -92,7 +92,7 @@ class CutAfterOpening:
     idle: float = field(default=0.0, compare=False)
 
     def __str__(self) -> str:
-        return f"cut after the opening SOA: {_end(self.how, self.idle)}"
+        return f"cut after the opening SOA: {_describe_end(self.how, self.idle)}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,7 +105,7 @@ class Stalled:
     idle: float = field(default=0.0, compare=False)
 
     def __str__(self) -> str:
-        return f"cut after {self.records} records, {self.bytes} bytes: {_end(self.how, self.idle)}"
+        return f"cut after {self.records} records, {self.bytes} bytes: {_describe_end(self.how, self.idle)}"
 
 
 Transfer = Transferred | RefusedTransfer | CutAfterOpening | Stalled | NetworkFailure
@@ -163,16 +163,16 @@ def fetch(
     question = dns.message.make_query(zone, "AXFR")
     question.flags = 0
     wire = question.to_wire()
-    received, began = _Received(), time.monotonic()
+    received, started_at = _Received(), time.monotonic()
     try:
         with vantage.dial(server, port, timeout=timeout) as sock:
             sock.sendall(len(wire).to_bytes(_LENGTH, "big") + wire)
-            first, between, whole = map(deadlines.scale_timeout, (timeout, idle, within))
-            _receive(sock, question, received, (first, between, began + whole))
+            first_timeout, idle_timeout, total_timeout = map(deadlines.scale_timeout, (timeout, idle, within))
+            _receive(sock, question, received, (first_timeout, idle_timeout, started_at + total_timeout))
     except _Refused as refused:
         return RefusedTransfer(str(refused))
     except _Cut as cut:
-        return _broken(received, cut, timeout)
+        return _classify_interruption(received, cut, timeout)
     except dns.exception.DNSException as error:
         return Malformed(f"{type(error).__name__}: {error}")
     except OSError as error:
@@ -181,12 +181,12 @@ def fetch(
             raise
         return failure
     serial = int(received.records[0].data.split()[2])
-    took = time.monotonic() - began
+    elapsed = time.monotonic() - started_at
     records = frozenset(received.records)
-    return Transferred(records, serial, received.messages, received.bytes, took, received.first)
+    return Transferred(records, serial, received.messages, received.bytes, elapsed, received.first)
 
 
-def _broken(received: _Received, cut: _Cut, timeout: float) -> Transfer:
+def _classify_interruption(received: _Received, cut: _Cut, timeout: float) -> Transfer:
     if not received.bytes and cut.how == "silent":
         return TimedOut(timeout)
     if not received.records:
@@ -200,21 +200,21 @@ def _receive(
     sock: socket.socket, question: dns.message.Message, received: _Received, times: tuple[float, float, float]
 ) -> None:
     """Read messages until the closing SOA."""
-    for message in _messages(sock, received, times):
+    for message in _read_messages(sock, received, times):
         parser = dns.wire.Parser(message)
-        number, flags, questions, answers = _numbers(parser, "!HHHH")
+        message_id, flags, questions, answers = _unpack_fields(parser, "!HHHH")
         parser.seek(_HEADER)
         code = dns.rcode.from_flags(flags, 0)
-        if number != question.id:
-            raise dns.exception.FormError(f"the response has an unexpected ID: {number}")
+        if message_id != question.id:
+            raise dns.exception.FormError(f"the response has an unexpected ID: {message_id}")
         if code != dns.rcode.NOERROR:
             raise _Refused(dns.rcode.to_text(code))
         for _ in range(questions):
             parser.get_name(decompress=True)
-            _numbers(parser, "!HH")
+            _unpack_fields(parser, "!HH")
         before = len(received.records)
         for _ in range(answers):
-            _take(parser, question.question[0].name, received)
+            _read_record(parser, question.question[0].name, received)
         received.messages += 1
         if received.messages == 1:
             if received.opening is None:
@@ -224,10 +224,10 @@ def _receive(
             return
 
 
-def _take(parser: dns.wire.Parser, zone: dns.name.Name, received: _Received) -> None:
+def _read_record(parser: dns.wire.Parser, zone: dns.name.Name, received: _Received) -> None:
     """Read one record of a message."""
     name = parser.get_name(decompress=True)
-    kind, rdclass, ttl, length = _numbers(parser, "!HHIH")
+    kind, rdclass, ttl, length = _unpack_fields(parser, "!HHIH")
     with parser.restrict_to(length):
         data = dns.rdata.from_wire_parser(
             dns.rdataclass.RdataClass.make(rdclass), dns.rdatatype.RdataType.make(kind), parser
@@ -235,49 +235,55 @@ def _take(parser: dns.wire.Parser, zone: dns.name.Name, received: _Received) -> 
     soa = kind == dns.rdatatype.SOA and name == zone
     if received.opening is None:
         if not soa:
-            raise dns.exception.FormError(f"the first record is {name} {_type(kind)} instead of the SOA")
+            raise dns.exception.FormError(
+                f"the first record is {name} {_format_type(kind)} instead of the SOA"
+            )
         received.opening = data
     elif soa:
         if data != received.opening:
             raise dns.exception.FormError("the closing SOA differs from the opening SOA")
         received.closed = True
         return
-    received.records.append(Record(str(name).lower(), _type(kind), ttl, data.to_text()))
+    received.records.append(Record(str(name).lower(), _format_type(kind), ttl, data.to_text()))
 
 
-def _numbers(parser: dns.wire.Parser, layout: str) -> tuple[int, ...]:
+def _unpack_fields(parser: dns.wire.Parser, layout: str) -> tuple[int, ...]:
     return cast("tuple[int, ...]", parser.get_struct(layout))  # pyright: ignore[reportUnknownMemberType]
 
 
-def _messages(sock: socket.socket, received: _Received, times: tuple[float, float, float]) -> Iterator[bytes]:
+def _read_messages(
+    sock: socket.socket, received: _Received, times: tuple[float, float, float]
+) -> Iterator[bytes]:
     """Yield the messages. Raises _Cut when the connection ends or is silent."""
     timeout, idle, deadline = times
-    buffer, patience = bytearray(), timeout
+    buffer, read_timeout = bytearray(), timeout
     while True:
         while len(buffer) < _LENGTH or len(buffer) < _LENGTH + (
             size := int.from_bytes(buffer[:_LENGTH], "big")
         ):
-            buffer += _more(sock, min(patience, max(deadline - time.monotonic(), 0.001)), received)
-            patience = idle
+            buffer += _receive_chunk(
+                sock, min(read_timeout, max(deadline - time.monotonic(), 0.001)), received
+            )
+            read_timeout = idle
         yield bytes(buffer[_LENGTH : _LENGTH + size])
         del buffer[: _LENGTH + size]
 
 
-def _more(sock: socket.socket, patience: float, received: _Received) -> bytes:
-    began = time.monotonic()
-    sock.settimeout(patience)
+def _receive_chunk(sock: socket.socket, read_timeout: float, received: _Received) -> bytes:
+    started_at = time.monotonic()
+    sock.settimeout(read_timeout)
     try:
-        piece = sock.recv(_CHUNK)
+        chunk = sock.recv(_CHUNK)
     except TimeoutError:
-        deadlines.record_expiry(patience)
-        raise _Cut("silent", time.monotonic() - began) from None
+        deadlines.record_expiry(read_timeout)
+        raise _Cut("silent", time.monotonic() - started_at) from None
     except ConnectionResetError:
-        raise _Cut("reset", time.monotonic() - began) from None
-    if not piece:
-        raise _Cut("closed", time.monotonic() - began)
-    received.bytes += len(piece)
-    return piece
+        raise _Cut("reset", time.monotonic() - started_at) from None
+    if not chunk:
+        raise _Cut("closed", time.monotonic() - started_at)
+    received.bytes += len(chunk)
+    return chunk
 
 
-def _end(how: How, idle: float) -> str:
+def _describe_end(how: How, idle: float) -> str:
     return f"silent for {idle:.1f} s" if how == "silent" else f"{how} after {idle:.1f} s of silence"

@@ -15,7 +15,7 @@ from clusterspec.probes.nameservers.transfer import Record
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-_LISTED = 20
+_MAX_LISTED = 20
 """The maximum number of missing, extra or different records to list."""
 PRIVATE = tuple(
     map(
@@ -64,9 +64,12 @@ class Difference:
         )
         head = ", ".join(f"{count} {word}" for count, word in counts if count)
         lines = [
-            *_some("-", map(str, self.missing)),
-            *_some("+", map(str, self.extra)),
-            *_some("~", (f"{key}: expected {one}; found {other}" for key, one, other in self.different)),
+            *_format_diff_lines("-", map(str, self.missing)),
+            *_format_diff_lines("+", map(str, self.extra)),
+            *_format_diff_lines(
+                "~",
+                (f"{key}: expected {expected}; found {actual}" for key, expected, actual in self.different),
+            ),
         ]
         return "\n".join([head, *lines])
 
@@ -74,13 +77,14 @@ class Difference:
 def compare(expected: Iterable[Record], found: Iterable[Record]) -> Difference:
     """Compare the records of two zones, with their TTLs."""
     wanted, present = set(expected), set(found)
-    lost, added = _by_set(wanted - present), _by_set(present - wanted)
-    both = sorted(lost.keys() & added.keys())
+    lost, added = _group_by_name_and_type(wanted - present), _group_by_name_and_type(present - wanted)
+    common_keys = sorted(lost.keys() & added.keys())
     return Difference(
-        missing=_flat(lost, but=both),
-        extra=_flat(added, but=both),
+        missing=_flatten_records(lost, but=common_keys),
+        extra=_flatten_records(added, but=common_keys),
         different=tuple(
-            (f"{name} {kind}", _values(lost[name, kind]), _values(added[name, kind])) for name, kind in both
+            (f"{name} {kind}", _format_values(lost[name, kind]), _format_values(added[name, kind]))
+            for name, kind in common_keys
         ),
     )
 
@@ -92,19 +96,23 @@ def parse(text: str) -> frozenset[Record]:
         ValueError: a line has another form; the message has the line.
 
     """
-    return frozenset(_record(line) for line in text.splitlines() if line.strip() and line[0] not in ";$")
+    return frozenset(
+        _parse_record(line) for line in text.splitlines() if line.strip() and line[0] not in ";$"
+    )
 
 
 def values(records: Iterable[Record], name: str, rdtype: str) -> tuple[str, ...]:
     """Return the data of the records of one name (absolute or not) and type, sorted."""
     wanted = f"{name.rstrip('.')}.".lower()
-    return tuple(sorted(one.data for one in records if one.name == wanted and one.rdtype == rdtype))
+    return tuple(
+        sorted(record.data for record in records if record.name == wanted and record.rdtype == rdtype)
+    )
 
 
 def private(records: Iterable[Record]) -> tuple[Record, ...]:
     """Return the A and AAAA records with a private address (RFC 1918, RFC 6598, loopback ...), sorted."""
-    addresses = (one for one in records if one.rdtype in {"A", "AAAA"})
-    return tuple(sorted(one for one in addresses if is_private(one.data)))
+    addresses = (record for record in records if record.rdtype in {"A", "AAAA"})
+    return tuple(sorted(record for record in addresses if is_private(record.data)))
 
 
 def is_private(address: str) -> bool:
@@ -113,7 +121,7 @@ def is_private(address: str) -> bool:
     return any(parsed in network for network in PRIVATE if network.version == parsed.version)
 
 
-def _record(line: str) -> Record:
+def _parse_record(line: str) -> Record:
     try:
         name, ttl, rdclass, rdtype, data = line.split(None, 4)
         canonical = dns.rdata.from_text(rdclass, rdtype, data, dns.name.root, relativize=False).to_text()
@@ -122,23 +130,27 @@ def _record(line: str) -> Record:
         raise ValueError(f"not a record: {line!r} ({error})") from error
 
 
-def _by_set(records: Iterable[Record]) -> dict[tuple[str, str], list[Record]]:
-    found: dict[tuple[str, str], list[Record]] = {}
-    for one in sorted(records):
-        found.setdefault((one.name, one.rdtype), []).append(one)
-    return found
+def _group_by_name_and_type(records: Iterable[Record]) -> dict[tuple[str, str], list[Record]]:
+    record_sets: dict[tuple[str, str], list[Record]] = {}
+    for record in sorted(records):
+        record_sets.setdefault((record.name, record.rdtype), []).append(record)
+    return record_sets
 
 
-def _flat(sets: dict[tuple[str, str], list[Record]], *, but: list[tuple[str, str]]) -> tuple[Record, ...]:
-    return tuple(one for key, records in sorted(sets.items()) if key not in but for one in records)
+def _flatten_records(
+    sets: dict[tuple[str, str], list[Record]], *, but: list[tuple[str, str]]
+) -> tuple[Record, ...]:
+    return tuple(record for key, records in sorted(sets.items()) if key not in but for record in records)
 
 
-def _values(records: list[Record]) -> str:
-    return ", ".join(f"{one.data} (TTL {one.ttl})" for one in records)
+def _format_values(records: list[Record]) -> str:
+    return ", ".join(f"{record.data} (TTL {record.ttl})" for record in records)
 
 
-def _some(sign: str, lines: Iterable[str]) -> list[str]:
-    listed = [f"{sign} {line}" for line in lines]
+def _format_diff_lines(sign: str, lines: Iterable[str]) -> list[str]:
+    prefixed = [f"{sign} {line}" for line in lines]
     return (
-        listed if len(listed) <= _LISTED else [*listed[:_LISTED], f"{sign} ... {len(listed) - _LISTED} more"]
+        prefixed
+        if len(prefixed) <= _MAX_LISTED
+        else [*prefixed[:_MAX_LISTED], f"{sign} ... {len(prefixed) - _MAX_LISTED} more"]
     )

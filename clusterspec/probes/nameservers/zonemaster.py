@@ -55,44 +55,44 @@ def examine(vantage: Vantage, domain: str, *, root: str | None = None) -> Report
 
     """
     what = f"the delegation of {domain}"
-    done = vantage.run(("sh", "-c", _script(domain, root)), timeout=SECONDS)
+    process = vantage.run(("sh", "-c", _build_script(domain, root)), timeout=SECONDS)
     try:
-        entries = _entries(done.stdout)
+        entries = _parse_entries(process.stdout)
     except (ValueError, KeyError):
-        raise CannotObserve(what, vantage.name, str(done)) from None
+        raise CannotObserve(what, vantage.name, str(process)) from None
     if not entries:
         raise CannotObserve(what, vantage.name, "Zonemaster had no result")
-    found = (
+    messages = (
         Message(
-            str(one.get("tag")),
-            str(one.get("level")),
-            str(one.get("module", "")),
-            _arguments(one.get("args")),
+            str(entry.get("tag")),
+            str(entry.get("level")),
+            str(entry.get("module", "")),
+            _format_arguments(entry.get("args")),
         )
-        for one in entries
-        if one.get("level") in LEVELS
+        for entry in entries
+        if entry.get("level") in LEVELS
     )
-    return Report(tuple(sorted(found, key=str)), len(entries))
+    return Report(tuple(sorted(messages, key=str)), len(entries))
 
 
-def _script(domain: str, root: str | None) -> str:
-    words = ["zonemaster-cli", "--no-ipv6", "--json", "--raw", "--level", "INFO", domain]
+def _build_script(domain: str, root: str | None) -> str:
+    argv = ["zonemaster-cli", "--no-ipv6", "--json", "--raw", "--level", "INFO", domain]
     if root is None:
-        return shlex.join(words)
+        return shlex.join(argv)
     # The program needs the hints as a file; it is removed afterwards.
     hints = f". 3600 IN NS a.root.\na.root. 3600 IN A {root}\n"
     return (
         f'file=$(mktemp) && trap \'rm -f "$file"\' EXIT && printf %s {shlex.quote(hints)} >"$file" && '
-        f'{shlex.join(words[:-1])} --hints "$file" {shlex.quote(domain)}'
+        f'{shlex.join(argv[:-1])} --hints "$file" {shlex.quote(domain)}'
     )
 
 
-def _entries(text: str) -> list[JsonObject]:
+def _parse_entries(text: str) -> list[JsonObject]:
     """Parse Zonemaster's log, which is a list or, in newer releases, an object that contains the list."""
     parsed: Any = json.loads(text)
     return listed(cast("JsonObject", parsed)[_RESULTS] if isinstance(parsed, dict) else parsed)
 
 
-def _arguments(arguments: Any) -> str:
+def _format_arguments(arguments: Any) -> str:
     pairs = cast("dict[str, Any]", arguments) if isinstance(arguments, dict) else {}
     return ", ".join(f"{key}={value}" for key, value in sorted(pairs.items()))[:300]

@@ -29,7 +29,7 @@ class Holder:
 
 def holders(api: Api) -> tuple[Holder, ...]:
     """Return the Services of all namespaces, sorted. Raises CannotObserve as `probes.kubernetes.services`."""
-    found: list[Holder] = []
+    services: list[Holder] = []
     for item in api.list("the Services of all namespaces", "/api/v1/services"):
         metadata, spec = item["metadata"], item.get("spec", {})
         if spec.get("type") != "LoadBalancer":
@@ -41,19 +41,23 @@ def holders(api: Api) -> tuple[Holder, ...]:
             for key in ("address-pool", "loadBalancerIPs")
         ]
         ingress = parts(item, "status", "loadBalancer", "ingress")
-        found.append(
+        services.append(
             Holder(
                 namespace=metadata["namespace"],
                 name=metadata["name"],
-                assigned=tuple(one["ip"] for one in ingress if "ip" in one),
-                requested=tuple(each for each in (*requests, spec.get("loadBalancerIP")) if each),
+                assigned=tuple(entry["ip"] for entry in ingress if "ip" in entry),
+                requested=tuple(request for request in (*requests, spec.get("loadBalancerIP")) if request),
             )
         )
-    return tuple(sorted(found, key=lambda one: (one.namespace, one.name)))
+    return tuple(sorted(services, key=lambda holder: (holder.namespace, holder.name)))
 
 
 def terminating(api: Api) -> tuple[Holder, ...]:
     """Return the Services in terminating namespaces, whose addresses become free soon. Raises as `holders`."""
     namespaces = api.list("the namespaces", "/api/v1/namespaces")
-    names = {one["metadata"]["name"] for one in namespaces if one["metadata"].get("deletionTimestamp")}
+    names = {
+        namespace["metadata"]["name"]
+        for namespace in namespaces
+        if namespace["metadata"].get("deletionTimestamp")
+    }
     return tuple(holder for holder in holders(api) if holder.namespace in names)

@@ -104,11 +104,11 @@ SERVICE_NOT_TRANSLATED = Rule(
 
 API = "/apis/cilium.io/v2"
 CONTAINER = "cilium-agent"
-_WRONG = frozenset({"Warning", "Failure"})
-_LASTING = 3
+_FAILING_STATES = frozenset({"Warning", "Failure"})
+_MIN_CONSECUTIVE_FAILURES = 3
 """Failures in a row. A controller fails once or twice whenever a pod is deleted during its work."""
 _OTHER_PROXY = "service.kubernetes.io/service-proxy-name"
-_AT_ONCE = 8
+_MAX_CONCURRENT_COMMANDS = 8
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,11 +123,11 @@ class Agents:
     def pods(self) -> dict[str, Pod] | None:
         """Return the agent of each node that has one; None without the DaemonSet."""
         path = f"/apis/apps/v1/namespaces/{self.namespace}/daemonsets/{self.name}"
-        if (found := self.api.get(f"the DaemonSet {self.name}", path, optional=True)) is None:
+        if (daemonset := self.api.get(f"the DaemonSet {self.name}", path, optional=True)) is None:
             return None
-        selector = ",".join(map("=".join, part(found, "spec", "selector", "matchLabels").items()))
-        every = kubernetes.pods(self.api, self.namespace, selector)
-        return {pod.node: pod for pod in every if not pod.terminating}
+        selector = ",".join(map("=".join, part(daemonset, "spec", "selector", "matchLabels").items()))
+        agent_pods = kubernetes.pods(self.api, self.namespace, selector)
+        return {pod.node: pod for pod in agent_pods if not pod.terminating}
 
     def absent(self) -> Iterator[Finding]:
         """Yield the nodes without a ready agent."""
@@ -142,29 +142,27 @@ class Agents:
             return
         for node in kubernetes.nodes(self.api):
             if (pod := pods.get(node.name)) is None:
-                says = "the node has no Cilium agent, so new pods get no network"
-                advice = (
-                    f"Check that the affinity and tolerations of DaemonSet {self.name} match the node."
-                )
-                yield Finding.of(NO_AGENT, Ref("Node", "", node.name), says, remediation=advice)
+                message = "the node has no Cilium agent, so new pods get no network"
+                advice = f"Check that the affinity and tolerations of DaemonSet {self.name} match the node."
+                yield Finding.of(NO_AGENT, Ref("Node", "", node.name), message, remediation=advice)
             elif not pod.ready:
-                yield Finding.of(AGENT_NOT_READY, _called(pod), str(pod), reason=pod.reason)
+                yield Finding.of(AGENT_NOT_READY, _make_pod_ref(pod), str(pod), reason=pod.reason)
 
     def ask(self, *command: str) -> dict[Pod, Any]:
         """Run a `cilium-dbg` command in each ready agent and return the parsed output by pod."""
         ready = [pod for pod in (self.pods() or {}).values() if pod.ready]
-        return at_once(lambda pod: self._answer(pod, command), ready, most=_AT_ONCE)
+        return at_once(lambda pod: self._run_in_agent(pod, command), ready, most=_MAX_CONCURRENT_COMMANDS)
 
-    def _answer(self, pod: Pod, command: tuple[str, ...]) -> Any:
+    def _run_in_agent(self, pod: Pod, command: tuple[str, ...]) -> Any:
         agent = self.enter(pod.namespace, pod.name, CONTAINER)
-        done = agent.run(["cilium-dbg", *command, "--output=json"], timeout=60.0)
+        process = agent.run(["cilium-dbg", *command, "--output=json"], timeout=60.0)
         try:
-            return json.loads(done.stdout)
+            return json.loads(process.stdout)
         except ValueError:
-            raise CannotObserve(f"Cilium's {command[0]}", agent.name, str(done)[:500]) from None
+            raise CannotObserve(f"Cilium's {command[0]}", agent.name, str(process)[:500]) from None
 
 
-def _called(pod: Pod) -> Ref:
+def _make_pod_ref(pod: Pod) -> Ref:
     return Ref("Pod", pod.namespace, pod.name)
 
 
@@ -172,30 +170,30 @@ def unhealthy(agents: Agents) -> Iterator[Finding]:
     """Yield findings for nodes without a ready agent and for failures that the ready agents report."""
     yield from agents.absent()
     for pod, status in agents.ask("status").items():
-        for rule, says in _troubles(status):
-            yield Finding.of(rule, _called(pod), f"on {pod.node}, {says}")
+        for rule, message in _find_status_problems(status):
+            yield Finding.of(rule, _make_pod_ref(pod), f"on {pod.node}, {message}")
 
 
-def _troubles(status: JsonObject) -> Iterator[tuple[Rule, str]]:
+def _find_status_problems(status: JsonObject) -> Iterator[tuple[Rule, str]]:
     if "cilium" not in status:
         yield COMPONENT_FAILING, "the agent reports no state of its own"
     for name in (name for name, value in status.items() if isinstance(value, dict)):
         # Hubble is only for observability, so its problems are not network failures.
-        if not name.startswith("hubble") and (state := part(status, name).get("state")) in _WRONG:
+        if not name.startswith("hubble") and (state := part(status, name).get("state")) in _FAILING_STATES:
             yield COMPONENT_FAILING, f"{name}: {state}: {part(status, name).get('msg', '')}"
     for name, since in part(status, "stale").items():
         yield COMPONENT_FAILING, f"{name} has not responded since {since}"
     for controller in parts(status, "controllers"):
-        if part(controller, "status").get("consecutive-failure-count", 0) >= _LASTING:
+        if part(controller, "status").get("consecutive-failure-count", 0) >= _MIN_CONSECUTIVE_FAILURES:
             yield CONTROLLER_FAILING, f"{controller['name']}: {controller['status'].get('last-failure-msg')}"
 
 
 def without_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
     """Yield the operator if none of its pods is ready. One is enough: the others only wait for its Lease."""
-    found = kubernetes.deployment(api, namespace, name)
-    if found is None or not found.ready:
-        says = f"{found or 'it does not exist'}; no new node gets addresses, and identities are not collected"
-        yield Finding.of(NO_OPERATOR, Ref("Deployment", namespace, name), says)
+    deployment = kubernetes.deployment(api, namespace, name)
+    if deployment is None or not deployment.ready:
+        message = f"{deployment or 'it does not exist'}; no new node gets addresses, and identities are not collected"
+        yield Finding.of(NO_OPERATOR, Ref("Deployment", namespace, name), message)
 
 
 def networked_pods(api: Api) -> list[JsonObject]:
@@ -221,91 +219,112 @@ def unmanaged(api: Api) -> Iterator[Finding]:
     """Yield the running pods without a ready CiliumEndpoint that has their address."""
     # The pods first: an endpoint is older than its running pod.
     pods = networked_pods(api)
-    endpoints = {_place(one): one for one in api.list("Cilium's endpoints", f"{API}/ciliumendpoints")}
+    endpoints = {
+        _get_qualified_name(manifest): manifest
+        for manifest in api.list("Cilium's endpoints", f"{API}/ciliumendpoints")
+    }
     for pod in pods:
-        owned = parts(pod, "metadata", "ownerReferences")
-        first = (
-            "Delete the pod" if owned else "Save the pod's manifest and recreate the pod, which has no controller"
+        owners = parts(pod, "metadata", "ownerReferences")
+        first_step = (
+            "Delete the pod"
+            if owners
+            else "Save the pod's manifest and recreate the pod, which has no controller"
         )
         advice = (
-            f"{first}. If it started before the agent, register nodes with the agent-not-ready taint."
+            f"{first_step}. If it started before the agent, register nodes with the agent-not-ready taint."
         )
-        called, address = (
+        pod_ref, address = (
             Ref("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]),
             pod["status"]["podIP"],
         )
-        if (endpoint := endpoints.get(_place(pod))) is None:
-            says = (
-                f"it runs on {pod['spec']['nodeName']} without a CiliumEndpoint, so network policies do not apply to it"
+        if (endpoint := endpoints.get(_get_qualified_name(pod))) is None:
+            message = (
+                f"it runs on {pod['spec']['nodeName']} without a CiliumEndpoint, so network policies do not "
+                "apply to it"
             )
-            yield Finding.of(NO_ENDPOINT, called, says, remediation=advice)
+            yield Finding.of(NO_ENDPOINT, pod_ref, message, remediation=advice)
             continue
-        known = [
-            each for pair in parts(endpoint, "status", "networking", "addressing") for each in pair.values()
+        endpoint_addresses = [
+            ip for pair in parts(endpoint, "status", "networking", "addressing") for ip in pair.values()
         ]
-        if address not in known:
-            says = f"the pod has address {address}, but its CiliumEndpoint has {', '.join(known) or 'no address'}"
-            yield Finding.of(STALE_ENDPOINT, called, says, remediation=advice)
+        if address not in endpoint_addresses:
+            message = (
+                f"the pod has address {address}, but its CiliumEndpoint has "
+                f"{', '.join(endpoint_addresses) or 'no address'}"
+            )
+            yield Finding.of(STALE_ENDPOINT, pod_ref, message, remediation=advice)
         elif (state := endpoint["status"].get("state")) != "ready":
-            yield Finding.of(ENDPOINT_NOT_READY, called, f"its CiliumEndpoint is {state}")
+            yield Finding.of(ENDPOINT_NOT_READY, pod_ref, f"its CiliumEndpoint is {state}")
 
 
-def _place(item: JsonObject) -> str:
+def _get_qualified_name(item: JsonObject) -> str:
     return f"{item['metadata']['namespace']}/{item['metadata']['name']}"
 
 
 def unreplaced(agents: Agents) -> Iterator[Finding]:
     """Yield each kube-proxy that runs, and each node whose agent is absent or leaves Services to it."""
-    relying = [*agents.absent(), *_relying_on_kube_proxy(agents)]
+    dependent_nodes = [*agents.absent(), *_find_kube_proxy_users(agents)]
     advice = (
         "Keep kube-proxy until Cilium replaces it on every node: Services would stop without it."
-        if relying
+        if dependent_nodes
         else "Remove kube-proxy and its rules; on Talos, set cluster.proxy.disabled."
     )
     for pod in kubernetes.pods(agents.api, "kube-system"):
         if pod.name.startswith("kube-proxy-") and pod.phase == "Running":
             yield Finding.of(
-                KUBE_PROXY_RUNS, _called(pod), f"it runs beside Cilium on {pod.node}", remediation=advice
+                KUBE_PROXY_RUNS,
+                _make_pod_ref(pod),
+                f"it runs beside Cilium on {pod.node}",
+                remediation=advice,
             )
-    yield from relying
+    yield from dependent_nodes
 
 
-def _relying_on_kube_proxy(agents: Agents) -> Iterator[Finding]:
+def _find_kube_proxy_users(agents: Agents) -> Iterator[Finding]:
     for pod, status in agents.ask("status").items():
         # Before 1.16, "Strict" meant the same.
         if (mode := part(status, "kube-proxy-replacement").get("mode")) not in {"True", "Strict"}:
-            says = f"its agent has KubeProxyReplacement {mode}"
-            yield Finding.of(KUBE_PROXY_NOT_REPLACED, Ref("Node", "", pod.node), says)
+            message = f"its agent has KubeProxyReplacement {mode}"
+            yield Finding.of(KUBE_PROXY_NOT_REPLACED, Ref("Node", "", pod.node), message)
 
 
 def frontends(api: Api) -> dict[tuple[str, int], str]:
     """Return the Service of each cluster IP and load balancer address, with each port."""
-    found: dict[tuple[str, int], str] = {}
+    services_by_frontend: dict[tuple[str, int], str] = {}
     for service in api.list("the Services", "/api/v1/services"):
         if _OTHER_PROXY in part(service, "metadata", "labels") or service["metadata"].get(
             "deletionTimestamp"
         ):
             continue
-        balanced = parts(service, "status", "loadBalancer", "ingress")
+        ingress = parts(service, "status", "loadBalancer", "ingress")
         addresses = [
             service["spec"].get("clusterIP"),
-            *(one.get("ip") for one in balanced if one.get("ipMode") != "Proxy"),
+            *(entry.get("ip") for entry in ingress if entry.get("ipMode") != "Proxy"),
         ]
-        for address in (one for one in addresses if one and one != "None"):
-            found |= {(address, port["port"]): _place(service) for port in parts(service, "spec", "ports")}
-    return found
+        for address in (ip for ip in addresses if ip and ip != "None"):
+            services_by_frontend |= {
+                (address, port["port"]): _get_qualified_name(service)
+                for port in parts(service, "spec", "ports")
+            }
+    return services_by_frontend
 
 
 def untranslated(agents: Agents, wanted: Mapping[tuple[str, int], str]) -> Iterator[Finding]:
     """Yield the nodes whose agent lacks one of these `frontends`."""
     for pod, services in agents.ask("service", "list").items():
-        realized = (part(one, "status", "realized", "frontend-address") for one in services or ())
-        lacking = sorted(wanted.keys() - {(one.get("ip"), one.get("port")) for one in realized})
-        if named := tuple(f"{wanted[ip, port]} at {ip}:{port}" for ip, port in lacking):
-            says = f"its agent does not translate {named[0]}" + (
-                f" and {len(named) - 1} more" if named[1:] else ""
+        realized = (part(service, "status", "realized", "frontend-address") for service in services or ())
+        missing = sorted(
+            wanted.keys() - {(frontend.get("ip"), frontend.get("port")) for frontend in realized}
+        )
+        if descriptions := tuple(f"{wanted[ip, port]} at {ip}:{port}" for ip, port in missing):
+            message = f"its agent does not translate {descriptions[0]}" + (
+                f" and {len(descriptions) - 1} more" if descriptions[1:] else ""
             )
             advice = f"Check the logs of {pod.name}. If the map is full, increase bpf.lbMapMax."
             yield Finding.of(
-                SERVICE_NOT_TRANSLATED, Ref("Node", "", pod.node), says, *named[:10], remediation=advice
+                SERVICE_NOT_TRANSLATED,
+                Ref("Node", "", pod.node),
+                message,
+                *descriptions[:10],
+                remediation=advice,
             )

@@ -66,14 +66,16 @@ class Responder:
 
 def responders(api: Api) -> tuple[Responder, ...]:
     """Return the IPv4 health responders of all nodes. Raises CannotObserve as `Api.get`."""
-    found: list[Responder] = []
+    all_responders: list[Responder] = []
     for item in api.list("the nodes of Cilium", f"{API}/ciliumnodes"):
         name, addresses = item["metadata"]["name"], parts(item, "spec", "addresses")
-        own = [one["ip"] for one in addresses if one["type"] == "InternalIP" and "." in one["ip"]]
-        found += [Responder(name, address, of_pods=False) for address in own[:1]]
+        internal_ips = [
+            entry["ip"] for entry in addresses if entry["type"] == "InternalIP" and "." in entry["ip"]
+        ]
+        all_responders += [Responder(name, address, of_pods=False) for address in internal_ips[:1]]
         if address := part(item, "spec", "health").get("ipv4"):
-            found.append(Responder(name, address, of_pods=True))
-    return tuple(found)
+            all_responders.append(Responder(name, address, of_pods=True))
+    return tuple(all_responders)
 
 
 def silent(vantage: Vantage, asked: Sequence[Responder], port: int = PORT) -> dict[Responder, str]:
@@ -81,26 +83,33 @@ def silent(vantage: Vantage, asked: Sequence[Responder], port: int = PORT) -> di
 
     Needs BusyBox and takes at most 60 s. Raises CannotObserve.
     """
-    done = vantage.run(
-        ["sh", "-c", _CALL_ALL, "call", str(port), *(one.address for one in asked)], timeout=60.0
+    process = vantage.run(
+        ["sh", "-c", _CALL_ALL, "call", str(port), *(responder.address for responder in asked)], timeout=60.0
     )
-    said = {at: why for at, _, why in (line.partition(" ") for line in done.stdout.splitlines())}
-    if any(one.address not in said for one in asked):
-        raise CannotObserve("Cilium's responders", vantage.name, str(done))
-    return {one: said[one.address] for one in asked if said[one.address] != "ok"}
+    replies = {
+        address: reply for address, _, reply in (line.partition(" ") for line in process.stdout.splitlines())
+    }
+    if any(responder.address not in replies for responder in asked):
+        raise CannotObserve("Cilium's responders", vantage.name, str(process))
+    return {
+        responder: replies[responder.address] for responder in asked if replies[responder.address] != "ok"
+    }
 
 
 def unreached(
     every: Sequence[Responder], nodes: Iterable[str], at: Callable[[str], Vantage]
 ) -> Iterator[Finding]:
     """Yield findings for nodes without a pod network responder and for failed connections between nodes."""
-    places = {node: at(node) for node in nodes}
-    for node in sorted(places.keys() - {one.node for one in every if one.of_pods}):
+    vantages = {node: at(node) for node in nodes}
+    for node in sorted(vantages.keys() - {responder.node for responder in every if responder.of_pods}):
         yield Finding.of(
             NO_HEALTH_ENDPOINT, Ref("Node", "", node), "no CiliumNode has a health address for it"
         )
-    asked = {node: [one for one in every if one.node != node and one.node in places] for node in places}
-    yield from blamed(at_once(lambda node: silent(places[node], asked[node]), places, most=8))
+    peers = {
+        node: [responder for responder in every if responder.node != node and responder.node in vantages]
+        for node in vantages
+    }
+    yield from blamed(at_once(lambda node: silent(vantages[node], peers[node]), vantages, most=8))
 
 
 def blamed(failures: Mapping[str, Mapping[Responder, str]]) -> Iterator[Finding]:
@@ -108,15 +117,15 @@ def blamed(failures: Mapping[str, Mapping[Responder, str]]) -> Iterator[Finding]
 
     failures: the unreachable responders and their errors, by source node.
     """
-    for responder in dict.fromkeys(one for found in failures.values() for one in found):
-        why = {node: found[responder] for node, found in failures.items() if responder in found}
-        if len(why) == len(failures) - 1 > 1:
-            told = tuple(f"{node}: {reason}" for node, reason in why.items())
+    for responder in dict.fromkeys(target for errors in failures.values() for target in errors):
+        errors_by_node = {node: errors[responder] for node, errors in failures.items() if responder in errors}
+        if len(errors_by_node) == len(failures) - 1 > 1:
+            evidence = tuple(f"{node}: {reason}" for node, reason in errors_by_node.items())
             yield Finding.of(
-                UNREACHABLE, Ref("Node", "", responder.node), f"no node reaches {responder}", *told
+                UNREACHABLE, Ref("Node", "", responder.node), f"no node reaches {responder}", *evidence
             )
         else:
-            for node, reason in why.items():
+            for node, reason in errors_by_node.items():
                 yield Finding.of(
                     PEER_UNREACHABLE, Ref("Node", "", node), f"it does not reach {responder}: {reason}"
                 )

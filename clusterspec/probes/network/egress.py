@@ -39,10 +39,10 @@ def egress(container: Vantage, url: str, name: str, *, without: str = "") -> Egr
 
     Raises CannotObserve, also if that interface is up again.
     """
-    done = container.run(["sh", "-c", _SCRIPT, "sh", url, f"{name}.", without])
-    words = done.stdout.split()
-    if done.returncode or "end" not in words:
-        raise CannotObserve("the pod's egress", container.name, done.stdout.strip() or str(done))
+    process = container.run(["sh", "-c", _SCRIPT, "sh", url, f"{name}.", without])
+    words = process.stdout.split()
+    if process.returncode or "end" not in words:
+        raise CannotObserve("the pod's egress", container.name, process.stdout.strip() or str(process))
     if "up" in words:
         raise CannotObserve("the pod's egress", container.name, f"{without} was brought up again too soon")
     return Egress("request" in words, "lookup" in words)

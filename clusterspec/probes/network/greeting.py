@@ -49,8 +49,8 @@ def ask_through_api(api: Api, namespace: str, pod: str) -> Greeting | NetworkFai
 def parse(status: int, body: bytes) -> Greeting | Malformed:
     """Return the greeting in an HTTP answer; Malformed if there is none."""
     try:
-        said = json.loads(body)
-        greeting = Greeting(said["namespace"], said["pod"], said["node"])
+        document = json.loads(body)
+        greeting = Greeting(document["namespace"], document["pod"], document["node"])
     except (ValueError, KeyError, TypeError):
         return Malformed(f"HTTP {status}, not a greeting: {body[:200]!r}")
     return greeting if status == _OK else Malformed(f"HTTP {status} with the greeting of {greeting}")

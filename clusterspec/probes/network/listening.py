@@ -15,19 +15,22 @@ _END = "clusterspec-read"
 
 def ports(machine: Vantage) -> tuple[int, ...]:
     """Return the TCP ports with a listener, sorted, in at most 30 s. Raises CannotObserve."""
-    rows = (line.split() for line in _read(machine, "the listening ports", "/proc/net/tcp*").splitlines())
+    rows = (
+        line.split()
+        for line in _read_proc_files(machine, "the listening ports", "/proc/net/tcp*").splitlines()
+    )
     return tuple(sorted({int(row[1].rpartition(":")[2], 16) for row in rows if row[3:4] == [_LISTEN]}))
 
 
 def programs(machine: Vantage) -> frozenset[str]:
     """Return the names of the running programs, in at most 30 s. Raises CannotObserve."""
-    return frozenset(_read(machine, "the running programs", "/proc/[0-9]*/comm").splitlines())
+    return frozenset(_read_proc_files(machine, "the running programs", "/proc/[0-9]*/comm").splitlines())
 
 
-def _read(machine: Vantage, what: str, pattern: str) -> str:
+def _read_proc_files(machine: Vantage, what: str, pattern: str) -> str:
     # A process may end meanwhile, and a kernel may lack IPv6.
-    done = machine.run(["sh", "-c", f"cat {pattern} 2>/dev/null; echo {_END}"])
-    read = done.stdout.removesuffix(f"{_END}\n")
-    if done.returncode or read in {"", done.stdout}:
-        raise CannotObserve(what, machine.name, str(done))
-    return read
+    process = machine.run(["sh", "-c", f"cat {pattern} 2>/dev/null; echo {_END}"])
+    content = process.stdout.removesuffix(f"{_END}\n")
+    if process.returncode or content in {"", process.stdout}:
+        raise CannotObserve(what, machine.name, str(process))
+    return content

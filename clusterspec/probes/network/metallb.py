@@ -34,7 +34,7 @@ class AddressPool:
         """The first and the last address of each range, adjacent ones joined. Raises ValueError for an invalid one."""
         joined: list[tuple[IPv4Address | IPv6Address, IPv4Address | IPv6Address]] = []
         for first, last in sorted(
-            map(_ends, self.addresses), key=lambda ends: (ends[0].version, int(ends[0]))
+            map(_parse_range, self.addresses), key=lambda ends: (ends[0].version, int(ends[0]))
         ):
             if joined and joined[-1][1] + 1 == first:
                 joined[-1] = joined[-1][0], last
@@ -61,18 +61,18 @@ class Advertisement:
 
 def address_pools(api: Api) -> tuple[AddressPool, ...]:
     """Return the address pools, sorted by name. Raises CannotObserve also without MetalLB's CRDs."""
-    found = api.list("MetalLB's address pools", f"{_GROUP}/ipaddresspools")
-    return tuple(sorted(map(_pool, found), key=lambda pool: pool.name))
+    manifests = api.list("MetalLB's address pools", f"{_GROUP}/ipaddresspools")
+    return tuple(sorted(map(_parse_pool, manifests), key=lambda pool: pool.name))
 
 
 def advertisements(api: Api) -> tuple[Advertisement, ...]:
     """Return the L2Advertisements, sorted by name. Raises CannotObserve also without MetalLB's CRDs."""
-    found = api.list("MetalLB's advertisements", f"{_GROUP}/l2advertisements")
-    named = (
-        Advertisement(one["metadata"]["name"], tuple(part(one, "spec").get("interfaces") or ()))
-        for one in found
+    manifests = api.list("MetalLB's advertisements", f"{_GROUP}/l2advertisements")
+    l2_advertisements = (
+        Advertisement(manifest["metadata"]["name"], tuple(part(manifest, "spec").get("interfaces") or ()))
+        for manifest in manifests
     )
-    return tuple(sorted(named, key=lambda one: one.name))
+    return tuple(sorted(l2_advertisements, key=lambda advertisement: advertisement.name))
 
 
 def l2_announcer(api: Api, service: Service) -> str | None:
@@ -83,23 +83,28 @@ def l2_announcer(api: Api, service: Service) -> str | None:
     not the status.
     """
     what = f"the announcer of {service.namespace}/{service.name}"
-    found = [*(_in_status(api, what, service) if _has_status(api, what) else ()), *_announced(api, service)]
-    return max(found, key=lambda each: each[0])[1] if found else None
+    announcements = [
+        *(_read_status_announcements(api, what, service) if _has_status(api, what) else ()),
+        *_read_event_announcements(api, service),
+    ]
+    return max(announcements, key=lambda announcement: announcement[0])[1] if announcements else None
 
 
-def _in_status(api: Api, what: str, service: Service) -> Iterator[tuple[datetime, str]]:
+def _read_status_announcements(api: Api, what: str, service: Service) -> Iterator[tuple[datetime, str]]:
     """Yield the time and the node of each status of a Service: two of them while a node takes over."""
-    for one in api.list(what, f"{_GROUP}/servicel2statuses"):
-        metadata, status = part(one, "metadata"), part(one, "status")
-        its_own = (status.get("serviceNamespace"), status.get("serviceName"))
-        if its_own == (service.namespace, service.name) and status.get("node"):
-            written = [str(each["time"]) for each in parts(metadata, "managedFields") if "time" in each]
+    for manifest in api.list(what, f"{_GROUP}/servicel2statuses"):
+        metadata, status = part(manifest, "metadata"), part(manifest, "status")
+        status_service = (status.get("serviceNamespace"), status.get("serviceName"))
+        if status_service == (service.namespace, service.name) and status.get("node"):
+            update_times = [
+                str(entry["time"]) for entry in parts(metadata, "managedFields") if "time" in entry
+            ]
             # After a takeover MetalLB 0.15 updates the object's label, but leaves the failed node in the status.
             node = part(metadata, "labels").get(_NODE_LABEL) or status["node"]
-            yield datetime.fromisoformat(max([metadata["creationTimestamp"], *written])), str(node)
+            yield datetime.fromisoformat(max([metadata["creationTimestamp"], *update_times])), str(node)
 
 
-def _announced(api: Api, service: Service) -> Iterator[tuple[datetime, str]]:
+def _read_event_announcements(api: Api, service: Service) -> Iterator[tuple[datetime, str]]:
     """Yield the time and the node of each event for an announcement, the oldest first."""
     for event in events(api, service.namespace):
         match = _ANNOUNCING.search(event.message)
@@ -108,19 +113,19 @@ def _announced(api: Api, service: Service) -> Iterator[tuple[datetime, str]]:
 
 
 def _has_status(api: Api, what: str) -> bool:
-    found = api.get(what, _GROUP) or {}
-    return any(one.get("name") == "servicel2statuses" for one in parts(found, "resources"))
+    api_group = api.get(what, _GROUP) or {}
+    return any(resource.get("name") == "servicel2statuses" for resource in parts(api_group, "resources"))
 
 
-def _pool(item: JsonObject) -> AddressPool:
+def _parse_pool(item: JsonObject) -> AddressPool:
     spec = part(item, "spec")
     return AddressPool(
         item["metadata"]["name"], tuple(spec.get("addresses") or ()), spec.get("autoAssign", True)
     )
 
 
-def _ends(written: str) -> tuple[IPv4Address | IPv6Address, IPv4Address | IPv6Address]:
-    first, dash, last = written.partition("-")
+def _parse_range(address_range: str) -> tuple[IPv4Address | IPv6Address, IPv4Address | IPv6Address]:
+    first, dash, last = address_range.partition("-")
     if dash:
         return ip_address(first.strip()), ip_address(last.strip())
     network = ip_network(first, strict=False)  # MetalLB ignores host bits

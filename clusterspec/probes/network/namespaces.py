@@ -47,25 +47,25 @@ _libc = ctypes.CDLL(None, use_errno=True)
 def first_process(place: Path) -> int | None:
     """Return the host's PID of the machine's PID 1 in this network namespace; None without a machine."""
     try:
-        wanted = place.stat()
+        namespace_stat = place.stat()
     except OSError:
         return None
     for entry in Path("/proc").iterdir():
-        if entry.name.isdigit() and _is_first(entry, wanted):
+        if entry.name.isdigit() and _is_namespace_init(entry, namespace_stat):
             return int(entry.name)
     return None
 
 
-def _is_first(process: Path, wanted: os.stat_result) -> bool:
+def _is_namespace_init(process: Path, namespace_stat: os.stat_result) -> bool:
     """Tell whether a process is PID 1 of a nested PID namespace, in the wanted network namespace."""
     try:
-        if not os.path.samestat((process / "ns/net").stat(), wanted):
+        if not os.path.samestat((process / "ns/net").stat(), namespace_stat):
             return False
         status = (process / "status").read_text()
     except OSError:
         return False
-    inner = [line.split()[1:] for line in status.splitlines() if line.startswith("NSpid:")]
-    return any(len(pids) > 1 and pids[-1] == "1" for pids in inner)
+    nested_pids = [line.split()[1:] for line in status.splitlines() if line.startswith("NSpid:")]
+    return any(len(pids) > 1 and pids[-1] == "1" for pids in nested_pids)
 
 
 class CannotEnter(Exception):
@@ -94,13 +94,15 @@ def dial(
     """
     timeout = deadlines.scale_timeout(timeout)
     deadline = time.monotonic() + timeout
-    found = addresses(namespace, host, timeout, nameservers, cgroup)
-    for more, address in reversed(list(enumerate(reversed(found)))):
-        left = max(deadline - time.monotonic(), 0.001)
+    candidates = addresses(namespace, host, timeout, nameservers, cgroup)
+    for remaining_count, address in reversed(list(enumerate(reversed(candidates)))):
+        remaining_seconds = max(deadline - time.monotonic(), 0.001)
         try:
-            sock = _connected(namespace, (address, port), kind, left / (more + 1), cgroup)
+            sock = _connect_socket(
+                namespace, (address, port), kind, remaining_seconds / (remaining_count + 1), cgroup
+            )
         except OSError:
-            if not more:
+            if not remaining_count:
                 raise
         else:
             sock.settimeout(timeout)
@@ -117,18 +119,18 @@ def inside(namespace: Path | None, work: Callable[[], T], timeout: float | None)
         Exception: the function raised it.
 
     """
-    done: Future[T] = Future()
+    future: Future[T] = Future()
 
     def work_there() -> None:
         try:
             if namespace is not None:
                 _enter(namespace)
-            done.set_result(work())
+            future.set_result(work())
         except BaseException as error:  # noqa: BLE001 - raised again in the calling thread
-            done.set_exception(error)
+            future.set_exception(error)
 
     threading.Thread(target=work_there, daemon=True, name=f"inside {namespace}").start()
-    return done.result(timeout)
+    return future.result(timeout)
 
 
 def _enter(namespace: Path) -> None:
@@ -143,27 +145,29 @@ def _enter(namespace: Path) -> None:
         os.close(descriptor)
 
 
-def _of_cgroup(
+def _create_socket_in_cgroup(
     namespace: Path | None, cgroup: Path, family: socket.AddressFamily, kind: socket.SocketKind
 ) -> socket.socket:
     """Create a socket in a cgroup, using a child process.
 
     A socket inherits its creator's cgroup, and a thread cannot join another cgroup.
     """
-    ours, theirs = socket.socketpair()
-    with ours, theirs:
-        entered = ("nsenter", f"--net={namespace}", "--") if namespace else ()
-        words = map(str, (cgroup / "cgroup.procs", theirs.fileno(), int(family), int(kind)))
-        argv = [*entered, sys.executable, "-I", "-S", "-c", _MAKE_SOCKET, *words]
-        done = subprocess.run(argv, pass_fds=[theirs.fileno()], capture_output=True, text=True, check=False)
-        if done.returncode:
-            raise CannotEnter(done.stderr.strip().rpartition("\n")[2])
-        (descriptor,) = socket.recv_fds(ours, 1, 1)[1]
+    parent_socket, child_socket = socket.socketpair()
+    with parent_socket, child_socket:
+        nsenter_prefix = ("nsenter", f"--net={namespace}", "--") if namespace else ()
+        arguments = map(str, (cgroup / "cgroup.procs", child_socket.fileno(), int(family), int(kind)))
+        argv = [*nsenter_prefix, sys.executable, "-I", "-S", "-c", _MAKE_SOCKET, *arguments]
+        process = subprocess.run(
+            argv, pass_fds=[child_socket.fileno()], capture_output=True, text=True, check=False
+        )
+        if process.returncode:
+            raise CannotEnter(process.stderr.strip().rpartition("\n")[2])
+        (descriptor,) = socket.recv_fds(parent_socket, 1, 1)[1]
     os.set_inheritable(descriptor, False)  # noqa: FBT003 - it takes no keyword
     return socket.socket(fileno=descriptor)
 
 
-def _connected(
+def _connect_socket(
     namespace: Path | None,
     address: tuple[str, int],
     kind: socket.SocketKind,
@@ -172,7 +176,7 @@ def _connected(
 ) -> socket.socket:
     family = socket.AF_INET6 if ":" in address[0] else socket.AF_INET
     if cgroup is not None:
-        sock = _of_cgroup(namespace, cgroup, family, kind)
+        sock = _create_socket_in_cgroup(namespace, cgroup, family, kind)
     elif namespace is None:
         sock = socket.socket(family, kind)
     else:
@@ -198,42 +202,46 @@ def addresses(
     except ValueError:
         pass
     if nameservers:
-        return _asked(namespace, host, timeout, nameservers, cgroup)
+        return _resolve_with_servers(namespace, host, timeout, nameservers, cgroup)
     # In a thread even without a namespace, because getaddrinfo has no timeout.
     try:
-        found = inside(namespace, lambda: socket.getaddrinfo(host, None, type=socket.SOCK_STREAM), timeout)
+        address_infos = inside(
+            namespace, lambda: socket.getaddrinfo(host, None, type=socket.SOCK_STREAM), timeout
+        )
     except socket.gaierror as error:
         raise CannotResolve(host, error.strerror or str(error)) from error
     except TimeoutError as error:
         raise CannotResolve(host, f"the resolver did not answer within {timeout:g} s") from error
-    return list(dict.fromkeys(str(entry[4][0]) for entry in found))
+    return list(dict.fromkeys(str(entry[4][0]) for entry in address_infos))
 
 
-def _asked(
+def _resolve_with_servers(
     namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str], cgroup: Path | None
 ) -> list[str]:
     """Ask the name servers in turn; the first answer counts, even a negative one."""
-    trouble = "no name server"
+    last_error = "no name server"
     for server in nameservers:
         try:
-            found = [
+            resolved = [
                 address
                 for rdtype in (dns.rdatatype.A, dns.rdatatype.AAAA)
-                for address in _ask(namespace, host, rdtype, server, timeout / len(nameservers) / 2, cgroup)
+                for address in _query_server(
+                    namespace, host, rdtype, server, timeout / len(nameservers) / 2, cgroup
+                )
             ]
         except (dns.exception.Timeout, TimeoutError):
             deadlines.record_expiry(timeout)
-            trouble = f"name server {server} did not answer"
+            last_error = f"name server {server} did not answer"
         except (OSError, dns.exception.DNSException) as error:
-            trouble = f"name server {server}: {error or type(error).__name__}"
+            last_error = f"name server {server}: {error or type(error).__name__}"
         else:
-            if found:
-                return found
+            if resolved:
+                return resolved
             raise CannotResolve(host, f"name server {server} knows no address")
-    raise CannotResolve(host, trouble)
+    raise CannotResolve(host, last_error)
 
 
-def _ask(
+def _query_server(
     namespace: Path | None,
     host: str,
     rdtype: dns.rdatatype.RdataType,
@@ -242,9 +250,9 @@ def _ask(
     cgroup: Path | None,
 ) -> list[str]:
     question = dns.message.make_query(host, rdtype)
-    with _connected(namespace, (server, _DNS_PORT), socket.SOCK_DGRAM, timeout, cgroup) as sock:
+    with _connect_socket(namespace, (server, _DNS_PORT), socket.SOCK_DGRAM, timeout, cgroup) as sock:
         reply = dns.query.udp(question, server, timeout=timeout, port=_DNS_PORT, sock=sock)
     if reply.rcode() not in {dns.rcode.NOERROR, dns.rcode.NXDOMAIN}:
         raise OSError(dns.rcode.to_text(reply.rcode()))
-    found = [rrset.to_text() for rrset in reply.answer if rrset.rdtype == rdtype]
-    return [line.rsplit(" ", 1)[1] for text in found for line in text.splitlines()]
+    record_sets = [rrset.to_text() for rrset in reply.answer if rrset.rdtype == rdtype]
+    return [line.rsplit(" ", 1)[1] for text in record_sets for line in text.splitlines()]

@@ -20,14 +20,16 @@ def pod_ranges(api: Api) -> dict[str, tuple[str, ...]]:
 
     Cilium has a pool of its own by default, and then ignores the podCIDR of a Node.
     """
-    found: dict[str, tuple[str, ...]] = {
-        one.name: (one.pod_cidr,) if "." in one.pod_cidr else () for one in kubernetes.nodes(api)
+    ranges_by_node: dict[str, tuple[str, ...]] = {
+        node.name: (node.pod_cidr,) if "." in node.pod_cidr else () for node in kubernetes.nodes(api)
     }
     # Always record this permission, because roles are derived from lab runs, which may have no Cilium.
     rights.need(*rights.of_request("GET", _CILIUM, {}))
     if api.get("the API of Cilium", _GROUP, optional=True):
         for item in api.list("the nodes of Cilium", _CILIUM):
-            own = tuple(str(one) for one in part(item, "spec", "ipam").get("podCIDRs") or () if "." in one)
-            if own and item["metadata"]["name"] in found:
-                found[item["metadata"]["name"]] = own
-    return found
+            cilium_ranges = tuple(
+                str(cidr) for cidr in part(item, "spec", "ipam").get("podCIDRs") or () if "." in cidr
+            )
+            if cilium_ranges and item["metadata"]["name"] in ranges_by_node:
+                ranges_by_node[item["metadata"]["name"]] = cilium_ranges
+    return ranges_by_node

@@ -63,7 +63,7 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool | Bur
 
     class Connection(HTTPConnection):
         def _new_conn(self) -> socket.socket:
-            return _dialled(self, vantage)
+            return _dial_connection(self, vantage)
 
         @property
         def is_connected(self) -> bool:  # urllib3 checks it before it reuses a connection
@@ -71,30 +71,30 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool | Bur
 
     class TlsConnection(HTTPSConnection):
         def _new_conn(self) -> socket.socket:
-            return _dialled(self, vantage)
+            return _dial_connection(self, vantage)
 
         @property
         def is_connected(self) -> bool:
             return bool(reuse) and super().is_connected
 
-        def request(self, *request: Any, **given: Any) -> None:
+        def request(self, *request: Any, **kwargs: Any) -> None:
             # A server may answer, and close, before it has read the body. Without TLS, urllib3 reads that answer too.
             with contextlib.suppress(ssl.SSLEOFError, ssl.SSLZeroReturnError):
-                super().request(*request, **given)
+                super().request(*request, **kwargs)
 
-    class Pool(_Announcing, _Guarding, HTTPConnectionPool):
+    class Pool(_AnnounceCredentialsMixin, _TimeLimitMixin, HTTPConnectionPool):
         ConnectionCls = cast("Any", Connection)  # urllib3 expects a protocol of its own
 
-    class TlsPool(_Announcing, _Guarding, HTTPSConnectionPool):
+    class TlsPool(_AnnounceCredentialsMixin, _TimeLimitMixin, HTTPSConnectionPool):
         ConnectionCls = cast("Any", TlsConnection)
 
         def _prepare_proxy(self, conn: Any) -> None:
-            _secure(conn, self)
+            _attach_tls_context(conn, self)
             super()._prepare_proxy(conn)
 
         def _validate_conn(self, conn: Any) -> None:
             if conn.is_closed:
-                _secure(conn, self)
+                _attach_tls_context(conn, self)
                 conn.connect()  # without urllib3's warning about unverified certificates
 
     classes: dict[str, type[HTTPConnectionPool | HTTPSConnectionPool]] = {"http": Pool, "https": TlsPool}
@@ -114,7 +114,7 @@ def opened(pools: urllib3.PoolManager, url: str, timeout: float) -> socket.socke
     return connection.sock
 
 
-def _secure(conn: Any, pool: HTTPSConnectionPool) -> None:
+def _attach_tls_context(conn: Any, pool: HTTPSConnectionPool) -> None:
     """Give a connection a cached TLS context, so that urllib3 does not reload the certificates each time.
 
     The file names come from the pool, because a reconnecting connection no longer has them.
@@ -122,8 +122,8 @@ def _secure(conn: Any, pool: HTTPSConnectionPool) -> None:
     verify = resolve_cert_reqs(conn.cert_reqs) != ssl.CERT_NONE
     if not verify or ((pool.ca_certs or pool.cert_file) and conn.assert_hostname is None):
         files = (pool.ca_certs if verify else None, pool.cert_file, pool.key_file)
-        with _loading:
-            conn.ssl_context = _trusting(*map(_version, files), verify=verify)
+        with _tls_load_lock:
+            conn.ssl_context = _trusting(*map(_fingerprint_file, files), verify=verify)
         conn.ca_certs = conn.cert_file = conn.key_file = None
     elif conn.ssl_context is None:
         conn.ssl_context = as_clients_do(create_urllib3_context())
@@ -131,11 +131,11 @@ def _secure(conn: Any, pool: HTTPSConnectionPool) -> None:
             conn.ssl_context.load_default_certs()
 
 
-_loading = threading.Lock()
+_tls_load_lock = threading.Lock()
 """Prevents threads that start together from each loading the system CAs."""
 
 
-def _version(path: str | None) -> tuple[str, bytes] | None:
+def _fingerprint_file(path: str | None) -> tuple[str, bytes] | None:
     return (path, hashlib.sha256(memory.read(Path(path))).digest()) if path else None
 
 
@@ -143,7 +143,7 @@ def _version(path: str | None) -> tuple[str, bytes] | None:
 def _trusting(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSLContext:
     """Return a TLS context for a CA file, a certificate and a key. Cached, as loading costs as much as a request."""
     context = as_clients_do(create_urllib3_context(cert_reqs=None if verify else ssl.CERT_NONE))
-    with memory.unshared([each[0] if each else "" for each in files]) as (authorities, certificate, key):
+    with memory.unshared([file[0] if file else "" for file in files]) as (authorities, certificate, key):
         if authorities:
             context.load_verify_locations(authorities)
         elif verify:
@@ -153,23 +153,23 @@ def _trusting(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSLContext:
     # urllib3 sets them for each connection. That frees the list from which another thread may be building its
     # ClientHello, and the server answers with the alert decode_error.
     context.set_alpn_protocols(["http/1.1"])
-    cast("Any", context).set_alpn_protocols = _unchanged
+    cast("Any", context).set_alpn_protocols = _ignore_alpn_change
     return context
 
 
-def _unchanged(_protocols: object) -> None:
+def _ignore_alpn_change(_protocols: object) -> None:
     """Ignore ALPN changes to a context that threads share."""
 
 
-class _Announcing:
+class _AnnounceCredentialsMixin:
     """Announces each credential before it is sent."""
 
-    def urlopen(self, *request: Any, **given: Any) -> Any:
-        sent.announce_request(given.get("headers") or {}, given.get("body"))
-        return cast("Any", super()).urlopen(*request, **given)
+    def urlopen(self, *request: Any, **kwargs: Any) -> Any:
+        sent.announce_request(kwargs.get("headers") or {}, kwargs.get("body"))
+        return cast("Any", super()).urlopen(*request, **kwargs)
 
 
-class _Guarding:
+class _TimeLimitMixin:
     """Puts a kept connection under the time limit of the request that uses it."""
 
     def _get_conn(self, timeout: float | None = None) -> Any:
@@ -179,14 +179,14 @@ class _Guarding:
         return connection
 
 
-def _dialled(connection: HTTPConnection, vantage: Vantage) -> socket.socket:
+def _dial_connection(connection: HTTPConnection, vantage: Vantage) -> socket.socket:
     """Connect, and raise the exceptions of urllib3's own connections."""
-    wanted = urllib3.Timeout.resolve_default_timeout(connection.timeout)
+    connect_timeout = urllib3.Timeout.resolve_default_timeout(connection.timeout)
     try:
         sock = vantage.dial(
             connection.host.strip("[]"),
             connection.port or connection.default_port,
-            timeout=_CONNECT_TIMEOUT if wanted is None else wanted,
+            timeout=_CONNECT_TIMEOUT if connect_timeout is None else connect_timeout,
         )
     except socket.gaierror as error:
         raise NameResolutionError(connection.host, connection, error) from error
@@ -243,13 +243,13 @@ class Bounded:
 
     def dial(self, host: str, port: int, *, timeout: float = _CONNECT_TIMEOUT) -> socket.socket:
         """See `Vantage.dial`."""
-        left = max(self._deadline.remaining, 0.001)
-        sock = self.vantage.dial(host, port, timeout=min(timeout, left))
+        remaining_seconds = max(self._deadline.remaining, 0.001)
+        sock = self.vantage.dial(host, port, timeout=min(timeout, remaining_seconds))
         try:
             # A timeout as long as the whole limit must not expire before the limit, which may still be extended.
             extend = deadlines.compute_cap if timeout >= self.seconds else deadlines.scale_timeout
             sock.settimeout(extend(timeout))
-            self.peer = _peer(sock)
+            self.peer = _get_peer_address(sock)
             self.guard(sock)
         except BaseException:
             sock.close()
@@ -275,7 +275,7 @@ class Bounded:
                     guard.shutdown(socket.SHUT_RDWR)
 
 
-def _peer(sock: socket.socket) -> str | None:
+def _get_peer_address(sock: socket.socket) -> str | None:
     """Return "ADDRESS:PORT" of the peer; None behind a relay.
 
     Raises ConnectionResetError if the connection is closed; TLS would fail then, and leave its socket open.

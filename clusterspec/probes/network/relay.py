@@ -57,8 +57,8 @@ _ERRORS = {
 _UNKNOWN_NAME = ("bad address", "name or service not known", "name resolution", "no address associated")
 _NOISE = re.compile(r"^(command terminated with exit code \d+|stdio forwarding failed)\r?$", re.MULTILINE)
 _LINGER_MS = 1000
-_PIECE = 65536  # bytes
-_UNREAD = 3600.0  # seconds
+_CHUNK_SIZE = 65536  # bytes
+_SEND_TIMEOUT = 3600.0  # seconds
 _GRACE = 10.0  # seconds for the start of the prefix (kubectl, ssh) on a busy machine
 
 
@@ -98,15 +98,15 @@ def unwrapped(code: int, stderr: str, argv: Sequence[str], vantage: str) -> str:
         CannotObserve: it was not run.
 
     """
-    proof = _ENDED.search(stderr)
-    if proof is None:
+    marker = _ENDED.search(stderr)
+    if marker is None:
         raise CannotObserve(
             f"`{' '.join(argv)}`", vantage, stderr.strip() or f"exit code {code}, without output"
         )
-    said = stderr[: proof.start()]
-    if int(proof[1]) in _NOT_RUN:
-        raise CannotObserve(f"`{' '.join(argv)}`", vantage, said.strip())
-    return said
+    program_stderr = stderr[: marker.start()]
+    if int(marker[1]) in _NOT_RUN:
+        raise CannotObserve(f"`{' '.join(argv)}`", vantage, program_stderr.strip())
+    return program_stderr
 
 
 def dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: float) -> socket.socket:
@@ -120,132 +120,136 @@ def dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: flo
 
     """
     # Once it is connected, the program has read its credentials.
-    with memory.unshared(prefix) as words:
-        return _dial(vantage, words, host, port, timeout)
+    with memory.unshared(prefix) as private_prefix:
+        return _dial(vantage, private_prefix, host, port, timeout)
 
 
 def _dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: float) -> socket.socket:
     dialler = _Dialler.build(prefix, host, port, timeout)
-    ours, theirs = socket.socketpair()
+    client_socket, relay_socket = socket.socketpair()
     try:
         process = subprocess.Popen(
             dialler.argv,
-            stdin=theirs.fileno(),
+            stdin=relay_socket.fileno(),
             # OpenSSH does not pass the end of the peer's data on to a socket that it also reads from.
-            stdout=subprocess.PIPE if dialler.started else theirs.fileno(),
+            stdout=subprocess.PIPE if dialler.started else relay_socket.fileno(),
             stderr=subprocess.PIPE,
             env=os.environ | {"LC_ALL": "C"},
             start_new_session=True,
         )
     except OSError as error:
-        ours.close()
-        theirs.close()
+        client_socket.close()
+        relay_socket.close()
         raise CannotObserve(f"{host}:{port}", vantage, str(error)) from error
     try:
         _connect(process, dialler, f"{host}:{port}", vantage, timeout)
     except BaseException:
-        ours.close()
-        _end(process, theirs)
+        client_socket.close()
+        _stop_relay(process, relay_socket)
         raise
     # This thread ends and reaps the program when the returned socket is closed.
-    threading.Thread(target=_keep, args=(process, theirs), daemon=True, name=f"relay to {host}").start()
-    ours.settimeout(timeout)
-    return ours
+    threading.Thread(
+        target=_relay_output, args=(process, relay_socket), daemon=True, name=f"relay to {host}"
+    ).start()
+    client_socket.settimeout(timeout)
+    return client_socket
 
 
 def _connect(
     process: subprocess.Popen[bytes], dialler: _Dialler, peer: str, vantage: str, timeout: float
 ) -> None:
     """Wait until the program reports a connection. Raises as `dial`."""
-    said, ended = _words(process, dialler, timeout)
-    if dialler.connected in said:
+    stderr, ended = _read_stderr(process, dialler, timeout)
+    if dialler.connected in stderr:
         return
-    if not ended and dialler.started and dialler.started in said:
+    if not ended and dialler.started and dialler.started in stderr:
         raise TimeoutError(errno.ETIMEDOUT, "timed out")
-    before, failed, words = said.partition(dialler.failed)
+    prefix_error, failed, peer_error = stderr.partition(dialler.failed)
     if not ended or not failed:
         # These messages are about the prefix's own connection.
-        because = (words or before).decode(errors="replace").strip()
-        raise CannotObserve(peer, vantage, because or f"no output from `{dialler.argv[0]}` after {timeout:g} s")
-    raise _trouble(_NOISE.sub("", words.decode(errors="replace")).strip(), peer, vantage)
+        reason = (peer_error or prefix_error).decode(errors="replace").strip()
+        raise CannotObserve(
+            peer, vantage, reason or f"no output from `{dialler.argv[0]}` after {timeout:g} s"
+        )
+    raise _classify_error(_NOISE.sub("", peer_error.decode(errors="replace")).strip(), peer, vantage)
 
 
-def _words(process: subprocess.Popen[bytes], dialler: _Dialler, timeout: float) -> tuple[bytes, bool]:
+def _read_stderr(process: subprocess.Popen[bytes], dialler: _Dialler, timeout: float) -> tuple[bytes, bool]:
     """Return the standard error until the program is connected, has ended (True), or the time is up."""
-    said, deadline = b"", time.monotonic() + timeout + _GRACE
+    stderr, deadline = b"", time.monotonic() + timeout + _GRACE
     pipe = process.stderr
     if pipe is None:
-        return said, False
-    while dialler.connected not in said:
+        return stderr, False
+    while dialler.connected not in stderr:
         if not select.select([pipe], [], [], max(deadline - time.monotonic(), 0.0))[0]:
-            return said, False
-        piece = os.read(pipe.fileno(), 4096)
-        if not piece:
-            return said, True
-        waited = dialler.started in said
-        said += piece
-        if not waited and dialler.started in said:
+            return stderr, False
+        chunk = os.read(pipe.fileno(), 4096)
+        if not chunk:
+            return stderr, True
+        waited = dialler.started in stderr
+        stderr += chunk
+        if not waited and dialler.started in stderr:
             deadline = time.monotonic() + timeout
-    return said, False
+    return stderr, False
 
 
-def _trouble(said: str, peer: str, vantage: str) -> OSError | CannotObserve:
-    words = said.lower()
+def _classify_error(stderr: str, peer: str, vantage: str) -> OSError | CannotObserve:
+    lowercase = stderr.lower()
     for phrase, error in _ERRORS.items():
-        if phrase in words:
+        if phrase in lowercase:
             return type(error)(*error.args)
-    if any(phrase in words for phrase in _UNKNOWN_NAME):
-        return CannotResolve(peer.rpartition(":")[0], said)
-    return CannotObserve(peer, vantage, said or "`nc` did not report why it failed")
+    if any(phrase in lowercase for phrase in _UNKNOWN_NAME):
+        return CannotResolve(peer.rpartition(":")[0], stderr)
+    return CannotObserve(peer, vantage, stderr or "`nc` did not report why it failed")
 
 
-def _keep(process: subprocess.Popen[bytes], theirs: socket.socket) -> None:
+def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket) -> None:
     """Pass on what the program prints until the returned socket is closed or the program has ended, and clean up."""
-    end = _end_of(process)
+    exit_descriptor = _open_exit_descriptor(process)
     try:
-        watch = select.poll()
-        watch.register(theirs, select.POLLHUP)  # macOS reports the hang-up only if it is asked for
-        watch.register(end, select.POLLIN)
+        poller = select.poll()
+        poller.register(relay_socket, select.POLLHUP)  # macOS reports the hang-up only if it is asked for
+        poller.register(exit_descriptor, select.POLLIN)
         if process.stdout is not None:
-            watch.register(process.stdout, select.POLLIN)
+            poller.register(process.stdout, select.POLLIN)
             # OpenSSH makes its input, this socket, non-blocking. Only with a timeout does sendall wait for the reader.
-            theirs.settimeout(_UNREAD)
-        while (ready := dict(watch.poll())) and process.stdout and process.stdout.fileno() in ready:
-            if piece := os.read(process.stdout.fileno(), _PIECE):
-                theirs.sendall(piece)
+            relay_socket.settimeout(_SEND_TIMEOUT)
+        while (ready := dict(poller.poll())) and process.stdout and process.stdout.fileno() in ready:
+            if chunk := os.read(process.stdout.fileno(), _CHUNK_SIZE):
+                relay_socket.sendall(chunk)
             else:
-                watch.unregister(process.stdout)
-                theirs.shutdown(socket.SHUT_WR)
-        if end not in ready:
-            watch.unregister(theirs)
-            watch.poll(_LINGER_MS)  # nc mostly ends at the end of its input
+                poller.unregister(process.stdout)
+                relay_socket.shutdown(socket.SHUT_WR)
+        if exit_descriptor not in ready:
+            poller.unregister(relay_socket)
+            poller.poll(_LINGER_MS)  # nc mostly ends at the end of its input
     except (ConnectionError, TimeoutError):
         pass  # the returned socket was closed or abandoned before all was read
     finally:
-        os.close(end)
-        _end(process, theirs)
+        os.close(exit_descriptor)
+        _stop_relay(process, relay_socket)
 
 
-def _end_of(process: subprocess.Popen[bytes]) -> int:
+def _open_exit_descriptor(process: subprocess.Popen[bytes]) -> int:
     """Return a descriptor that becomes readable when the program has ended."""
     with contextlib.suppress(AttributeError, OSError):  # only Linux has it, and not in every sandbox
         return os.pidfd_open(process.pid)
-    end, held = os.pipe()
+    exit_descriptor, write_descriptor = os.pipe()
 
     def wait() -> None:
         process.wait()
-        os.close(held)
+        os.close(write_descriptor)
 
     threading.Thread(target=wait, daemon=True, name="end of a relay").start()
-    return end
+    return exit_descriptor
 
 
-def _end(process: subprocess.Popen[bytes], theirs: socket.socket) -> None:
+def _stop_relay(process: subprocess.Popen[bytes], relay_socket: socket.socket) -> None:
     if process.poll() is None:
         with contextlib.suppress(ProcessLookupError, PermissionError):  # it has just ended
             os.killpg(process.pid, signal.SIGKILL)
     process.wait()
-    theirs.close()
+    relay_socket.close()
     for pipe in (process.stdout, process.stderr):
         if pipe is not None:
             pipe.close()

@@ -62,50 +62,52 @@ _NO_ROUTE = 2
 
 def path_to(vantage: Vantage, address: str, *, timeout: float = 10.0) -> NetworkPath | NoRoute:
     """Return the route to one IPv4 address. Raises CannotObserve if `ip` fails."""
-    asked = vantage.run(["ip", "-json", "route", "get", address], timeout=timeout)
-    if asked.returncode == _NO_ROUTE and asked.stderr.startswith("RTNETLINK answers:"):
-        return NoRoute(asked.stderr.strip().removeprefix("RTNETLINK answers: "))
-    route = _parsed(asked.stdout, f"the route to {address}", vantage.name, str(asked))
+    process = vantage.run(["ip", "-json", "route", "get", address], timeout=timeout)
+    if process.returncode == _NO_ROUTE and process.stderr.startswith("RTNETLINK answers:"):
+        return NoRoute(process.stderr.strip().removeprefix("RTNETLINK answers: "))
+    route = _parse_first_entry(process.stdout, f"the route to {address}", vantage.name, str(process))
     mtu = next((item["mtu"] for item in route.get("metrics", []) if "mtu" in item), None)
     return NetworkPath(
         interface=route["dev"],
         source=route["prefsrc"],
         gateway=route.get("gateway"),
-        mtu=int(mtu) if mtu else _mtu(vantage, route["dev"], timeout),
+        mtu=int(mtu) if mtu else _read_mtu(vantage, route["dev"], timeout),
     )
 
 
 def hops(vantage: Vantage, addresses: Iterable[str], *, timeout: float = 10.0) -> dict[str, Hop | NoRoute]:
     """Return the first hop to each IPv4 address; BusyBox suffices. Raises CannotObserve if `ip` fails."""
-    asked = tuple(addresses)
+    destinations = tuple(addresses)
     script = 'for one in "$@"; do echo "$one" $(ip route get "$one" 2>&1); done'
-    done = vantage.run(["/bin/sh", "-c", script, "sh", *asked], timeout=timeout)
-    lines = [line.partition(" ")[::2] for line in done.stdout.splitlines()]
-    if done.returncode or [address for address, _ in lines] != list(asked):
-        raise CannotObserve(f"the routes to {', '.join(asked)}", vantage.name, str(done))
-    return {address: _hop(printed, address, vantage.name) for address, printed in lines}
+    process = vantage.run(["/bin/sh", "-c", script, "sh", *destinations], timeout=timeout)
+    lines = [line.partition(" ")[::2] for line in process.stdout.splitlines()]
+    if process.returncode or [address for address, _ in lines] != list(destinations):
+        raise CannotObserve(f"the routes to {', '.join(destinations)}", vantage.name, str(process))
+    return {address: _parse_hop(output, address, vantage.name) for address, output in lines}
 
 
-def _hop(printed: str, address: str, vantage: str) -> Hop | NoRoute:
-    found = _HOP.search(f" {printed}")
-    if found is not None:
-        return Hop(found["interface"], found["gateway"])
-    _, answers, reason = printed.rpartition("RTNETLINK answers: ")
+def _parse_hop(output: str, address: str, vantage: str) -> Hop | NoRoute:
+    match = _HOP.search(f" {output}")
+    if match is not None:
+        return Hop(match["interface"], match["gateway"])
+    _, answers, reason = output.rpartition("RTNETLINK answers: ")
     if not answers:
-        raise CannotObserve(f"the route to {address}", vantage, printed or "`ip` prints nothing")
+        raise CannotObserve(f"the route to {address}", vantage, output or "`ip` prints nothing")
     return NoRoute(reason)
 
 
-def _mtu(vantage: Vantage, interface: str, timeout: float) -> int:
-    asked = vantage.run(["ip", "-json", "link", "show", "dev", interface], timeout=timeout)
-    return int(_parsed(asked.stdout, f"the MTU of {interface}", vantage.name, str(asked))["mtu"])
+def _read_mtu(vantage: Vantage, interface: str, timeout: float) -> int:
+    process = vantage.run(["ip", "-json", "link", "show", "dev", interface], timeout=timeout)
+    return int(
+        _parse_first_entry(process.stdout, f"the MTU of {interface}", vantage.name, str(process))["mtu"]
+    )
 
 
-def _parsed(text: str, what: str, vantage: str, output: str) -> dict[str, Any]:
+def _parse_first_entry(text: str, what: str, vantage: str, output: str) -> dict[str, Any]:
     try:
-        found = listed(json.loads(text))
+        entries = listed(json.loads(text))
     except ValueError:
         raise CannotObserve(what, vantage, output) from None
-    if not found:
+    if not entries:
         raise CannotObserve(what, vantage, output)
-    return found[0]
+    return entries[0]

@@ -44,7 +44,7 @@ for id; do
   echo "$id" $(cat "/proc/$pid/net/tcp" "/proc/$pid/net/tcp6" | awk '$4 == "0A" {print $2}')
 done 2>/dev/null
 """
-_STARTING = timedelta(minutes=1)
+_STARTUP_GRACE = timedelta(minutes=1)
 """A pod without a probe is ready before it listens."""
 Socket = tuple[IPv4Address | IPv6Address, int]
 
@@ -65,28 +65,46 @@ def backends(api: Api) -> list[Backend]:
     """Return all Service backends, except sandboxed pods and headless Services, whose ports may be unused."""
     objects = snapshots.take(api, "Pod", "Service")
     pods = defaultdict[str, list[JsonObject]](list)
-    for pod in (one for one in running_pods(objects) if not one["spec"].get("runtimeClassName")):
+    for pod in (
+        candidate for candidate in running_pods(objects) if not candidate["spec"].get("runtimeClassName")
+    ):
         pods[namespace_of(pod)].append(pod)
     return [
-        found
+        backend
         for service in objects.all("Service")
         if (selector := part(service, "spec", "selector")) and service["spec"].get("clusterIP") != "None"
         for pod in pods[namespace_of(service)]
         if selector.items() <= labels_of(pod).items()
-        for found in _backend(service, pod)
+        for backend in _build_backend(service, pod)
     ]
 
 
-def _backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
-    declared = (one for each in parts(pod, "spec", "containers") for one in parts(each, "ports"))
-    named = {one.get("name"): one["containerPort"] for one in declared}
-    tcp = (one for one in parts(service, "spec", "ports") if one.get("protocol", "TCP") == "TCP")
-    targets = (one.get("targetPort") or one["port"] for one in tcp)
-    ports = frozenset(port for one in targets if isinstance(port := named.get(one, one), int))
-    ids = [one["containerID"] for one in parts(pod, "status", "containerStatuses") if one.get("containerID")]
-    for one in parts(pod, "status", "conditions"):
-        if ports and ids and (one["type"], one["status"]) == ("Ready", "True"):
-            new = datetime.now(UTC) - datetime.fromisoformat(one["lastTransitionTime"]) < _STARTING
+def _build_backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
+    declared = (
+        container_port
+        for container in parts(pod, "spec", "containers")
+        for container_port in parts(container, "ports")
+    )
+    ports_by_name = {
+        container_port.get("name"): container_port["containerPort"] for container_port in declared
+    }
+    tcp = (
+        service_port
+        for service_port in parts(service, "spec", "ports")
+        if service_port.get("protocol", "TCP") == "TCP"
+    )
+    targets = (service_port.get("targetPort") or service_port["port"] for service_port in tcp)
+    ports = frozenset(
+        port for target in targets if isinstance(port := ports_by_name.get(target, target), int)
+    )
+    ids = [
+        status["containerID"]
+        for status in parts(pod, "status", "containerStatuses")
+        if status.get("containerID")
+    ]
+    for condition in parts(pod, "status", "conditions"):
+        if ports and ids and (condition["type"], condition["status"]) == ("Ready", "True"):
+            new = datetime.now(UTC) - datetime.fromisoformat(condition["lastTransitionTime"]) < _STARTUP_GRACE
             process = pod["spec"]["nodeName"], ids[0].rpartition("/")[2]
             yield Backend(ref_of(service), ref_of(pod), *process, ports, new)
 
@@ -94,18 +112,20 @@ def _backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
 def listening(found: Sequence[Backend], at_node: Callable[[str], Vantage]) -> dict[Backend, list[Socket]]:
     """Return the listening sockets of each running backend. Raises CannotObserve, also if there are none at all."""
     sockets: dict[str, list[Socket]] = {}
-    for node in sorted({one.node for one in found}):
-        ids = sorted({one.container_id for one in found if one.node == node})
-        done = at_node(node).run(("/bin/sh", "-c", _SCRIPT, "sh", *ids))
-        if done.returncode:
-            raise CannotObserve("the sockets of pods", node, f"status {done.returncode}")
-        sockets |= {name: [*map(_socket, rest)] for name, *rest in map(str.split, done.stdout.splitlines())}
+    for node in sorted({backend.node for backend in found}):
+        ids = sorted({backend.container_id for backend in found if backend.node == node})
+        process = at_node(node).run(("/bin/sh", "-c", _SCRIPT, "sh", *ids))
+        if process.returncode:
+            raise CannotObserve("the sockets of pods", node, f"status {process.returncode}")
+        sockets |= {
+            name: [*map(_parse_socket, rest)] for name, *rest in map(str.split, process.stdout.splitlines())
+        }
     if found and not any(sockets.values()):
         raise CannotObserve("the sockets of pods", found[0].node, "the probe sees none on any node")
-    return {one: sockets[one.container_id] for one in found if one.container_id in sockets}
+    return {backend: sockets[backend.container_id] for backend in found if backend.container_id in sockets}
 
 
-def _socket(text: str) -> Socket:
+def _parse_socket(text: str) -> Socket:
     """Parse a /proc/net/tcp address, whose four-byte words are reversed on amd64 and arm64."""
     host, _, port = text.partition(":")
     address = ip_address(b"".join(word[::-1] for (word,) in struct.iter_unpack("4s", bytes.fromhex(host))))
@@ -115,17 +135,17 @@ def _socket(text: str) -> Socket:
 def unreachable(sockets: Mapping[Backend, Sequence[Socket]]) -> list[Finding]:
     """Return findings for Services with no listening pod. One is enough, since only a leader may listen."""
     by_service = defaultdict[Ref, list[Finding | None]](list)
-    for backend, own in sockets.items():
-        by_service[backend.service].append(_finding(backend, own))
+    for backend, pod_sockets in sockets.items():
+        by_service[backend.service].append(_check_backend(backend, pod_sockets))
     return in_order(first for first, *others in by_service.values() if first and all(others))
 
 
-def _finding(backend: Backend, own: Sequence[Socket]) -> Finding | None:
+def _check_backend(backend: Backend, pod_sockets: Sequence[Socket]) -> Finding | None:
     """Check one backend. A single unused port is fine, because charts expose the ports of disabled features."""
-    public = {port for address, port in own if not address.is_loopback}
-    shown = ", ".join(sorted({f"{address} port {port}" for address, port in own})) or "none"
-    evidence = (f"the listening sockets of {backend.pod}: {shown}",)
-    for address, port in own:
+    public = {port for address, port in pod_sockets if not address.is_loopback}
+    socket_list = ", ".join(sorted({f"{address} port {port}" for address, port in pod_sockets})) or "none"
+    evidence = (f"the listening sockets of {backend.pod}: {socket_list}",)
+    for address, port in pod_sockets:
         if port in backend.ports - public:
             message = f"it forwards to port {port}, on which {backend.pod} listens only at {address}"
             return Finding.of(LISTENS_ON_LOOPBACK, backend.service, message, *evidence)
