@@ -62,7 +62,7 @@ class Refused(NetworkFailure):
 
 @dataclass(frozen=True, slots=True)
 class TimedOut(NetworkFailure):
-    """There was no answer within `after` seconds, which are not compared."""
+    """There was no response within `after` seconds. `after` is ignored in comparisons."""
 
     after: float = field(default=0.0, compare=False)
 

@@ -27,7 +27,7 @@ OTLP_PORT = 4318
 
 @dataclass(frozen=True, slots=True)
 class Answered:
-    """A web server answered. itself: the answer has the mark of the expected product."""
+    """A web server's response. itself: whether it contains the marker of the expected product."""
 
     status: int
     itself: bool
@@ -53,7 +53,7 @@ MARKS = {
     "Syncthing": ("/", b'ng-app="syncthing"'),
     "qBittorrent": ("/", b"qBittorrent"),
 }
-"""The path that each product answers without a login, and a text in that answer; white space does not count."""
+"""For each product, a path that needs no login and a marker text in its response. Whitespace is ignored."""
 PORTS = {
     "ActivityWatch": 5600,
     "Bazarr": 6767,
@@ -98,7 +98,7 @@ def product(
 
 
 def answered(status: int, body: bytes, name: str) -> Answered:
-    """Return whether an answer is one of this product."""
+    """Check whether a response comes from the named product."""
     start = " ".join(body[:120].decode(errors="replace").split())
     marked = b"".join(MARKS[name][1].split()) in b"".join(body.split())
     return Answered(status, status == _OK and marked, start)

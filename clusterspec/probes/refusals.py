@@ -26,10 +26,10 @@ from typing import IO
 from clusterspec.probes.outcomes import CannotObserve
 
 _MOST_REFUSALS = 3
-"""Of one account's passwords within `_COUNTED_SECONDS`. It leaves the account's owner a typing error."""
+"""The limit of failed logins per account within `_COUNTED_SECONDS`. Leaves room for a typo by the owner."""
 _COUNTED_SECONDS = 5 * 60
 _GUESS_KEPT_SECONDS = 13 * 3600
-"""Longer than the 12 hours after which Keycloak forgets failed logins, and shorter than the time between two nights."""
+"""Longer than the 12 hours for which Keycloak counts failed logins, but shorter than the nightly run interval."""
 _ACCEPTED = "accepted"
 NOT_SENT_AGAIN = "the credential was refused earlier in this run, and is not sent again"
 
@@ -48,7 +48,7 @@ class Credential:
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """What is kept of a refusal. status: of HTTP, or of a program. error: a fixed word, never a quotation."""
+    """A recorded refusal. status: an HTTP or exit status. error: a fixed code, never text from the server."""
 
     status: int
     error: str = ""
@@ -75,7 +75,7 @@ class Ledger:
 class Attempt:
     """One use of a credential. earlier: its refusal in this run; it must not be sent then.
 
-    The caller sets `refusal` or `accepted`; neither if the server has not judged the credential.
+    The caller sets `refusal` or `accepted`; neither if the server has not checked the credential.
     """
 
     earlier: Refusal | None = None
@@ -84,9 +84,9 @@ class Attempt:
 
 
 _ledgers: list[Ledger | None] = [None]
-"""The last one is in use, in all threads of this process."""
+"""A stack of ledgers. All threads of this process use the last one."""
 _met: list[str] = []
-"""A sentence for each refusal that this process has met."""
+"""A message for each refusal that this process has encountered."""
 
 
 @contextmanager
@@ -101,14 +101,14 @@ def recorded_in(ledger: Ledger | None) -> Generator[None]:
 
 @contextmanager
 def expected() -> Generator[None]:
-    """Send refused credentials again in a block: it waits until a server that it has set up itself knows them."""
+    """Allow refused credentials to be resent in a block that waits for its own new server to accept them."""
     with recorded_in(None):
         yield
 
 
 @contextmanager
 def changing() -> Generator[Ledger | None]:
-    """As `expected`, for a block that builds, breaks or mends the platform; earlier answers count no longer after it.
+    """Allow retries while a block builds, breaks or repairs the platform, then forget the run's earlier results.
 
     Yields the ledger that was in use, for `recorded_in`.
     """
@@ -122,7 +122,7 @@ def changing() -> Generator[Ledger | None]:
 
 
 def watch() -> Callable[[], str | None]:
-    """Return a function that tells the first refusal from now on; None while there is none."""
+    """Return a function that reports the first refusal after this call, or None if there has been none."""
     known = len(_met)
     return lambda: _met[known] if len(_met) > known else None
 

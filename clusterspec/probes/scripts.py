@@ -1,4 +1,4 @@
-"""The words of shell scripts, without running them."""
+"""Split shell scripts into words and options without running them."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""The credentials in requests: listeners receive them before the first byte is sent.
+"""Notify listeners of the credentials in a request before it is sent.
 
-The redactor listens, so that it removes a credential that an answer or an error repeats, whatever its source was: an
-exec plug-in, an auth provider, a login.
+The redactor listens, so that it can remove credentials that a response or error repeats, whether they came from an
+exec plugin, an auth provider or a login.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _SHORTEST = 8
 _SHORTEST_COOKIE = 24
 """Shorter cookies are settings."""
 _PLACE = re.compile(r"/|https?://")
-"""A cookie with the page to return to is no secret."""
+"""Matches cookies that hold a return URL, which are not secrets."""
 _LARGEST = 64 * 1024
 """Bytes; longer bodies are files, not logins."""
 

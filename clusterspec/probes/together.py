@@ -1,4 +1,4 @@
-"""Parallel observations: a place that does not answer delays no other."""
+"""Run observations concurrently, so that an unresponsive target does not delay the others."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ V = TypeVar("V")
 
 
 def at_once(look: Callable[[K], V], places: Iterable[K], *, most: int = 1000) -> dict[K, V]:
-    """Return the observation of each place, in the order of the places. most: how many are made at the same time.
+    """Call `look` for each of `places` in up to `most` threads, and return the results in input order.
 
-    Raises the exception of the first place that raised one.
+    If any calls fail, the exception for the earliest input is raised.
     """
     asked = tuple(places)
     with ThreadPoolExecutor(max_workers=min(max(len(asked), 1), most)) as pool:

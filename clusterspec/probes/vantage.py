@@ -32,7 +32,7 @@ _LOGIN_ENVIRONMENT = (
 
 @dataclass(frozen=True, slots=True)
 class Completed:
-    """A program that has ended. `seconds` is not compared."""
+    """The result of a finished program. `seconds` is ignored in comparisons."""
 
     argv: tuple[str, ...]
     returncode: int
@@ -42,19 +42,19 @@ class Completed:
 
     def __str__(self) -> str:
         words = self.stderr.strip() or self.stdout.strip()
-        return f"`{' '.join(self.argv)}` ended with {self.returncode}" + (f": {words}" if words else "")
+        return f"`{' '.join(self.argv)}` exited with status {self.returncode}" + (f": {words}" if words else "")
 
 
 class Vantage(Protocol):
-    """A place of observation."""
+    """A network location from which probes run programs and open connections."""
 
     @property
     def name(self) -> str:
-        """Its name in messages: "the operator's workstation"."""
+        """The name used in messages, such as "the operator's workstation"."""
         ...
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
-        """Run a program and wait for its end.
+        """Run a program and wait for it to exit.
 
         Raises:
             CannotObserve: it could not start, or was killed after `timeout` seconds.
@@ -84,7 +84,7 @@ class DatagramVantage(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class LocalVantage:
-    """The place of this process."""
+    """The machine and network namespace of this process."""
 
     name: str
 
@@ -150,7 +150,7 @@ class NamespaceVantage:
                 place, host, port, kind, timeout, nameservers=self.nameservers, cgroup=self.cgroup
             )
         except namespaces.CannotEnter as error:
-            raise CannotObserve(f"{host}:{port}", self.name, f"no way into its namespace: {error}") from None
+            raise CannotObserve(f"{host}:{port}", self.name, f"cannot enter its namespace: {error}") from None
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,14 +179,14 @@ class ExecVantage:
 
 @dataclass(frozen=True, slots=True)
 class Limited:
-    """Another vantage point, where a program has at most `seconds`, whatever its caller allows."""
+    """Wraps a vantage point and caps the timeout of every program at `seconds`."""
 
     place: Vantage
     seconds: float
 
     @property
     def name(self) -> str:
-        """That of the other vantage point."""
+        """The name of the underlying vantage point."""
         return self.place.name
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
@@ -236,7 +236,7 @@ def _run(
         except BaseException as error:
             _end(process)
             if isinstance(error, subprocess.TimeoutExpired):
-                why = f"it had not ended after {timeout:g} s"
+                why = f"it timed out after {timeout:g} s"
                 raise CannotObserve(what, vantage, why) from error
             raise
     return Completed(called, process.returncode, _decoded(out), _decoded(err), time.monotonic() - began)

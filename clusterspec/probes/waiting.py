@@ -25,9 +25,9 @@ T = TypeVar("T")
 QUIET = 2.0
 """Seconds before a wait reports progress."""
 REPEAT = 5.0
-"""After that, it reports every change, and at least once in so many seconds."""
+"""The maximum seconds between progress reports. Changes are reported immediately."""
 _CHANGES = 12
-"""The number of changes in a report; of a longer history, the first two and the latest."""
+"""The maximum number of changes in a report. A longer history keeps its first two and its latest changes."""
 _LONG, _SHARE, _SLOWEST = 600.0, 0.02, 60.0
 """A wait of more than ten minutes pauses for 2 % of the time that it has taken, but at most for a minute."""
 
@@ -52,7 +52,7 @@ class Timeouts:
             raise ValueError(f"timeouts must have within >= 0, every > 0 and hold >= 0, in seconds: {self!r}")
 
     def pause_after(self, elapsed: float) -> float:
-        """Return the pause after a false observation, so that a wait of hours is no load for what it asks."""
+        """Return the pause after a false observation. Long waits back off to reduce the load on the target."""
         return max(self.every, min(elapsed * _SHARE, _SLOWEST)) if self.within > _LONG else self.every
 
     def __str__(self) -> str:
@@ -67,7 +67,7 @@ class Clock(Protocol):
         ...
 
     def sleep(self, seconds: float) -> None:
-        """Sleep for so many seconds."""
+        """Sleep for the given number of seconds."""
         ...
 
 
@@ -277,7 +277,7 @@ class _Wait:
                     reason = refused() or abort_if(value)
                     if reason is not None:
                         raise NeverHappened(self._report(reason))
-            # By the observation's own end: `abort_if` may have taken so long that it is out of date.
+            # Expiry was checked right after the observation, because a slow `abort_if` can make it out of date.
             if since is None and is_expired:
                 raise self._failure()
             self.end = self.deadline.limit if since is None else since + self.timeouts.hold
@@ -292,7 +292,7 @@ class _Wait:
         if not self.history or self.history[-1].value != value:
             self.history.append(Seen(at, value))
         else:
-            # Equal values may differ in their words, as findings do; a report needs the latest.
+            # Equal values may differ in their messages, as findings do; a report needs the latest.
             self.history[-1] = Seen(self.history[-1].at, value)
         self._progress()
 

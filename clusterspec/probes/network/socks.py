@@ -35,7 +35,7 @@ class Proxied:
 
     @property
     def name(self) -> str:
-        """That of the other vantage point."""
+        """The name of the underlying vantage point."""
         return self.place.name
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
@@ -43,7 +43,7 @@ class Proxied:
         return self.place.run(argv, timeout=timeout, stdin=stdin)
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
-        """See `Vantage.dial`. The proxy resolves the host. Raises CannotObserve if it does not serve us."""
+        """See `Vantage.dial`. The proxy resolves the host. Raises CannotObserve if the proxy rejects the request."""
         proxy = urlsplit(self.url)
         sock = self.place.dial(proxy.hostname or "", proxy.port or _PORT, timeout=timeout)
         try:
@@ -66,7 +66,7 @@ def _greet(sock: socket.socket, user: str, password: str) -> str:
     if method == _PASSWORD and user:
         sock.sendall(b"\1" + _counted(user.encode()) + _counted(password.encode()))
         return "refuses the password" if _received(sock, 2)[1] else ""
-    return "" if method == _OPEN else "demands a login"
+    return "" if method == _OPEN else "requires authentication"
 
 
 def _connect(sock: socket.socket, host: str, port: int) -> str:

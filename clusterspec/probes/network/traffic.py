@@ -1,4 +1,4 @@
-"""Traffic of test pods that a probe does not cause: full packets between nodes, and connections out of the cluster."""
+"""Test traffic that originates in test pods: full-size packets between nodes, and egress from the cluster."""
 
 from __future__ import annotations
 
@@ -20,29 +20,29 @@ if TYPE_CHECKING:
 
 POD_UNREACHABLE = Rule(
     "PodUnreachable",
-    summary="A test pod gets no answer from the test pod on the next node.",
+    summary="A test pod gets no response from the test pod on the next node.",
     remediation="Check the pod network on both nodes.",
     failing="A firewall between the nodes drops the tunnel's packets.",
-    harmless="Small answers arrive, and large ones do not.",
+    harmless="Small responses arrive, but large ones do not.",
 )
 LARGE_PACKETS_LOST = Rule(
     "LargePacketsLost",
-    summary="A test pod gets small answers from another node, but not large ones.",
-    remediation="Compare the MTU of the pod network with that of the way between both nodes.",
-    failing="The pod network has a larger MTU than the way between the nodes.",
-    harmless="The large answer arrives slowly, but whole.",
+    summary="A test pod receives small responses from another node, but not large ones.",
+    remediation="Compare the pod network's MTU with the path MTU between the two nodes.",
+    failing="The pod network's MTU exceeds the path MTU between the nodes.",
+    harmless="The large response is slow but complete.",
 )
 NO_EGRESS = Rule(
     "NoEgress",
-    summary="A test pod gets no connection to a server outside the cluster.",
-    remediation="Check that the node masquerades the addresses of its pods, and what its firewall forwards.",
+    summary="A test pod cannot connect to a server outside the cluster.",
+    remediation="Check that the node masquerades pod traffic and that its firewall forwards it.",
     failing="A node does not masquerade the addresses of its pods.",
-    harmless="The pod gets no address for the server's name.",
+    harmless="The pod cannot resolve the server's hostname.",
 )
 POD_CANNOT_RESOLVE = Rule(
     "PodCannotResolve",
-    summary="A test pod gets no address for a name.",
-    remediation="Check that the pod reaches cluster DNS, and read the log of cluster DNS.",
+    summary="A test pod cannot resolve a hostname.",
+    remediation="Check that the pod can reach cluster DNS, and check the cluster DNS logs.",
     failing="Cluster DNS has no upstream that answers.",
     harmless="The name resolves, and its server refuses the connection.",
     shallow=True,
@@ -54,27 +54,30 @@ _SILENT_SECONDS, _MOST_SECONDS = 10, 60.0
 _WRITES = 'head -c "$1" /dev/zero > /tmp/www/large'
 _DOWNLOADS = 'for file in index.html large; do timeout {seconds:.0f} wget -q -O - "$1/$file" | wc -c; done'
 _WITHOUT_ADDRESS = "bad address"
-"""What BusyBox says of a name that does not resolve."""
+"""BusyBox's error message for a hostname that does not resolve."""
 _ALL_NODES = Ref("PodNetwork", "", "of all nodes")
 _OF_ALL_NODES = (
-    "Connect to the server from a node. If that fails too, check the server and the way to it; "
-    "if it works, the masquerading of the pods' addresses and the policies for egress."
+    "Connect to the server from a node. If that fails too, check the server and the route to it; "
+    "if it works, check pod masquerading and the egress policies."
 )
 
 Lookups = Mapping[str, Lookup | NetworkFailure]
-"""By node."""
+"""DNS lookup results by node."""
 
 
 def offer(pods: Mapping[str, Vantage], size: int) -> None:
-    """Let each test pod serve a file of so many bytes. pods: by node. Raises CannotObserve."""
+    """Make each test pod serve a file of `size` bytes. pods: by node. Raises CannotObserve."""
     written = at_once(lambda node: pods[node].run(["sh", "-c", _WRITES, "sh", str(size)]), pods)
     for node, done in written.items():
         if done.returncode:
-            raise CannotObserve("a large answer", pods[node].name, done.stderr.strip())
+            raise CannotObserve("a large response", pods[node].name, done.stderr.strip())
 
 
 def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int) -> Iterator[Finding]:
-    """Yield each node whose pod does not get the offered file from the next one's in ten seconds. Both by node."""
+    """Yield each node whose pod cannot download the large file from the next node's pod within ten seconds.
+
+    `pods` and `addresses` are keyed by node.
+    """
     nodes = sorted(pods)
     following = dict(zip(nodes, (*nodes[1:], nodes[0]), strict=True))
 
@@ -90,10 +93,10 @@ def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int
             raise CannotObserve("a download", pods[node].name, "its shell printed no sizes")
         small, large = map(int, received)
         if not small:
-            said = f"its pod gets no answer from the pod on {following[node]}"
+            said = f"its pod gets no response from the pod on {following[node]}"
             found[node] = Finding.of(POD_UNREACHABLE, Ref("Node", "", node), said)
         elif large != size:
-            said = f"its pod gets a small answer from {following[node]}, but only {large} of {size} bytes"
+            said = f"its pod gets a small response from {following[node]}, but only {large} of {size} bytes"
             found[node] = Finding.of(LARGE_PACKETS_LOST, Ref("Node", "", node), said)
     yield from _folded(found, pods)
 
@@ -101,13 +104,13 @@ def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int
 def shut_in(
     pods: Mapping[str, Vantage], host: str, port: int, lookups: Lookups | None = None
 ) -> Iterator[Finding]:
-    """Yield each node whose pod gets no connection to a server. lookups: what each pod has got for its name."""
+    """Yield each node whose pod cannot connect to a server. lookups: each pod's DNS result for the host."""
     seconds = deadlines.scale_timeout(_SILENT_SECONDS)
     connects = ["sh", "-c", f'nc -w {seconds:.0f} "$1" "$2" </dev/null', "sh", host, str(port)]
     nameless, found = _nameless(lookups or {}, host), dict[str, Finding]()
     for node, done in at_once(lambda node: pods[node].run(connects, timeout=_MOST_SECONDS), pods).items():
         if done.returncode:
-            said = f"its pod gets no connection to {host}:{port}: {done.stderr.strip() or 'no answer'}"
+            said = f"its pod cannot connect to {host}:{port}: {done.stderr.strip() or 'no answer'}"
             # The lookups go by TCP, and may fail where the pod's own program gets its address by UDP.
             unnamed = nameless.get(node) if _WITHOUT_ADDRESS in done.stderr else None
             found[node] = unnamed or Finding.of(NO_EGRESS, Ref("Node", "", node), said)
@@ -117,14 +120,14 @@ def shut_in(
 
 
 def unresolved(lookups: Lookups, host: str) -> Iterator[Finding]:
-    """Yield each node whose pod has got no address for a name."""
+    """Yield each node whose pod could not resolve a hostname."""
     yield from _folded(_nameless(lookups, host), lookups)
 
 
 def _nameless(lookups: Lookups, host: str) -> dict[str, Finding]:
     return {
         node: Finding.of(
-            POD_CANNOT_RESOLVE, Ref("Node", "", node), f"its pod gets no address for {host} ({found})"
+            POD_CANNOT_RESOLVE, Ref("Node", "", node), f"its pod cannot resolve {host} ({found})"
         )
         for node, found in lookups.items()
         if not isinstance(found, Lookup) or not found.addresses
@@ -132,9 +135,9 @@ def _nameless(lookups: Lookups, host: str) -> dict[str, Finding]:
 
 
 def _folded(found: Mapping[str, Finding], nodes: Collection[str]) -> Iterable[Finding]:
-    """Return the findings of nodes; the same failure on all of them is one, and the fault of none."""
+    """Return the findings per node, or one finding for the pod network if all nodes fail in the same way."""
     if len(found) < max(len(nodes), 2) or len({finding.rule for finding in found.values()}) > 1:
         return found.values()
     node, first = min(found.items())
-    said = f"all {len(found)} nodes fail as {node} does: {first.message}"
+    said = f"all {len(found)} nodes fail in the same way as {node}: {first.message}"
     return [replace(first, object=_ALL_NODES, message=said)]

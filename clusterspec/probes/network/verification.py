@@ -6,9 +6,9 @@ import ssl
 
 
 def as_clients_do(context: ssl.SSLContext) -> ssl.SSLContext:
-    """Return the context without the checks of a certificate's form that Python 3.13 adds.
+    """Disable the strict X.509 checks that Python 3.13 enables, and return the context.
 
-    Browsers, curl and kubectl accept a certificate without key identifiers, as many private authorities issue it.
+    Browsers, curl and kubectl accept certificates without key identifiers, which many private CAs issue.
     """
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context

@@ -1,1 +1,1 @@
-"""The machines of a cluster, from inside."""
+"""Probes of the operating system on a cluster's nodes."""

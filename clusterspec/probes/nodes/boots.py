@@ -1,4 +1,4 @@
-"""The boot of a node that its kubelet has last reported."""
+"""Read the boot ID that a node's kubelet last reported."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def boot_id(api: Api, node: str) -> str:
-    """Return the id that the node's kernel draws at each boot. Raises CannotObserve, also if there is none."""
+    """Return the ID that the node's kernel generates at each boot. Raises CannotObserve, also if there is none."""
     found = api.list(f"the Node {node}", "/api/v1/nodes", fieldSelector=f"metadata.name={node}")
     if not (boot := found and part(found[0], "status", "nodeInfo").get("bootID")):
         raise CannotObserve(f"the boot of {node}", api.vantage.name, "its Node has no bootID")

@@ -183,7 +183,7 @@ def clock(api: Api, name: str) -> ClockOffset:
 
 
 def rough_clock(api: Api, name: str) -> ClockOffset:
-    """Return that offset by one request; it is uncertain by more than half a second. Raises as `clock`."""
+    """Estimate a node's clock offset from one request, with over 0.5 s of uncertainty. Raises as `clock`."""
     now = _tick(api, name)
     earliest, latest = now.shown - now.ended, now.shown + 1 - now.began
     return ClockOffset((earliest + latest) / 2, (latest - earliest) / 2)
@@ -199,7 +199,7 @@ def unsafe_sysctls(api: Api, name: str) -> frozenset[str]:
     what = f"the configuration of the kubelet on {name}"
     found = api.get(what, f"/api/v1/nodes/{name}/proxy/configz") or {}
     if "kubeletconfig" not in found:
-        raise CannotObserve(what, api.vantage.name, f"the answer has {', '.join(found) or 'nothing'}")
+        raise CannotObserve(what, api.vantage.name, f"the response has {', '.join(found) or 'nothing'}")
     return frozenset(part(found, "kubeletconfig").get("allowedUnsafeSysctls") or ())
 
 
@@ -250,7 +250,7 @@ def _tick(api: Api, name: str) -> _Tick:
     try:
         return _Tick(parsedate_to_datetime(reply.headers.get("Date", "")).timestamp(), began, ended)
     except ValueError:
-        raise CannotObserve(what, api.vantage.name, "the answer has no Date header") from None
+        raise CannotObserve(what, api.vantage.name, "the response has no Date header") from None
 
 
 def _v4_first(address: str) -> tuple[int, Any]:

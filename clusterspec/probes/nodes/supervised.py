@@ -38,7 +38,7 @@ class NodeService:
 
     @property
     def well(self) -> bool:
-        """It runs, or has finished its task."""
+        """Whether the service is running or has finished its task."""
         return self.state in {ServiceState.RUNNING, ServiceState.FINISHED}
 
     def __str__(self) -> str:

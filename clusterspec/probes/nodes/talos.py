@@ -1,4 +1,4 @@
-"""What Talos' API tells of a node, by talosctl on the workstation: its services, and its member of etcd.
+"""Read a node's services and etcd status from the Talos API, using talosctl on the workstation.
 
 `talosctl get services -o json` leaves out services that do not run, also failed ones. `talosctl services` lists every
 service with its state, but only as a table; so do the commands for etcd.
@@ -50,7 +50,7 @@ _ALARMS = ("MEMBER", "ALARM")
 _OF_ETCD = re.compile(
     r"rpc error: code = (?!PermissionDenied|Unauthenticated)\w+ desc = (?!connection error)(.+)"
 )
-"""An error of the node's etcd, and none of the credential or of the way to the node."""
+"""Matches errors from the node's etcd, but not authentication or connection errors."""
 
 
 def command(node: str, talosconfig: Path | None = None) -> str:
@@ -167,7 +167,7 @@ def _bytes(written: str) -> int:
 def etcd_members(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
 ) -> tuple[Member, ...] | NetworkFailure:
-    """Return the members that the one on a node lists, sorted by name. It needs a leader. See `etcd_status`."""
+    """Return the etcd members that a node lists, sorted by name. Needs a leader. See `etcd_status`."""
     rows = _etcd(vantage, node, talosconfig, ("members",), _MEMBERS, timeout)
     if isinstance(rows, NetworkFailure):
         return rows
@@ -202,10 +202,10 @@ def _etcd(
     columns: tuple[str, ...],
     timeout: float,
 ) -> tuple[Mapping[str, str], ...] | NetworkFailure:
-    """Return the rows of a table about etcd, asked at the node itself: it needs no other node.
+    """Run `talosctl etcd` directly against a node, so that no other node is needed, and return the rows.
 
     Raises:
-        CannotObserve: there is no talosctl, or it has no right to ask.
+        CannotObserve: talosctl is missing or lacks permission.
 
     """
     reached = tcp.connect(vantage, node, API_PORT, timeout)

@@ -1,7 +1,7 @@
-"""The state of a node by Talos' API, its reboot, and whom the API admits. All but the last is asked by talosctl.
+"""Read a node's state and reboot it with talosctl, and test whether the Talos API admits anonymous clients.
 
-The resources are those of `pkg/machinery/resources/runtime` in Talos 1.11. A function takes `timeout` seconds at most,
-and raises CannotObserve if talosctl is missing, has no right, or prints something else than the answer.
+The resources follow `pkg/machinery/resources/runtime` in Talos 1.11. Each function takes at most `timeout` seconds,
+and raises CannotObserve if talosctl is missing, lacks permission or prints unexpected output.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 OF_THE_CLIENT = re.compile(
     r"code = (?:PermissionDenied|Unauthenticated)|\bx509: |remote error: tls: \w* ?certificate"
 )
-"""An error that another talosconfig may not get; it says nothing about the node."""
+"""Matches errors caused by the client's talosconfig, which say nothing about the node."""
 _NO_ANSWER = re.compile(r"code = (?:Unavailable|DeadlineExceeded) desc = (.+)")
 _TAG = re.compile(r"^Server:\n(?:\t.*\n)*?\tTag: +(v\S+)$", re.MULTILINE)
 _VIRTUAL = frozenset({"schematic", "modules.dep"})
@@ -33,7 +33,7 @@ _VIRTUAL = frozenset({"schematic", "modules.dep"})
 _SECONDS = 30.0
 """More than the 20 s after which talosctl gives up a connection."""
 _SETTINGS = 4
-"""The type of the frame with which a server of HTTP/2 begins."""
+"""The type of the first frame that an HTTP/2 server sends."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class Unanswered(NetworkFailure):
 
 @dataclass(frozen=True, slots=True)
 class Machine:
-    """stage: "booting", "running", "rebooting" …; unmet: why it is not ready, as (condition, reason)."""
+    """A node's machine status. stage: such as "booting" or "running". unmet: (condition, reason) pairs."""
 
     stage: str
     unmet: tuple[tuple[str, str], ...] = ()
@@ -56,7 +56,7 @@ class Machine:
 
 @dataclass(frozen=True, slots=True)
 class Diagnostic:
-    """A mistake that Talos has found by itself. id: "address-overlap", "kubelet-csr" …."""
+    """A problem that Talos detected itself. id: such as "address-overlap" or "kubelet-csr"."""
 
     id: str
     message: str
@@ -65,7 +65,7 @@ class Diagnostic:
 
 @dataclass(frozen=True, slots=True)
 class Stranger:
-    """What a client without a certificate gets: the start of a session, or the alert that asks for one."""
+    """Whether the Talos API admitted a client without a certificate, or sent a "certificate required" alert."""
 
     admitted: bool
 
@@ -135,10 +135,10 @@ def reboot(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float
 def stranger(vantage: Vantage, address: str, timeout: float = 10.0) -> Stranger | NetworkFailure:
     """Connect to a node's API without a certificate, and send no request. It takes 3 x `timeout` seconds at most.
 
-    With TLS 1.3 the client's handshake ends before the server has judged it, so the next bytes decide.
+    With TLS 1.3 the client's handshake ends before the server has verified it, so the next bytes decide.
     """
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE  # a stranger has no authority either
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE  # anonymous clients have no CA
     context.set_alpn_protocols(["h2"])
     try:
         with vantage.dial(address, API_PORT, timeout=timeout) as plain, context.wrap_socket(plain) as secure:

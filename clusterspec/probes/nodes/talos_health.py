@@ -24,36 +24,36 @@ if TYPE_CHECKING:
 
 ETCD_UNHEALTHY = Rule(
     "EtcdUnhealthy",
-    summary="Talos says that the service etcd of a node is not healthy.",
+    summary="Talos reports that a node's etcd service is unhealthy.",
     remediation="Read `talosctl --nodes NODE service etcd` and `talosctl --nodes NODE logs etcd`.",
     failing="A member waits to join the cluster.",
     harmless="A worker runs no etcd.",
 )
 ETCD_MEMBERS_DIFFER = Rule(
     "EtcdMembersDiffer",
-    summary="The control-plane nodes do not list the same members of etcd.",
-    remediation="Compare `talosctl etcd members` of each control-plane node: one may be a cluster of its own.",
+    summary="The control-plane nodes list different etcd members.",
+    remediation="Compare `talosctl etcd members` on each control-plane node; one may have formed its own cluster.",
     failing="Two nodes were bootstrapped.",
-    harmless="They list the same members in another order.",
+    harmless="The nodes list the same members in a different order.",
 )
 ETCD_MEMBER_UNPLANNED = Rule(
     "EtcdMemberUnplanned",
-    summary="A member of etcd is not a control-plane node of the inventory.",
+    summary="An etcd member is not one of the inventory's control-plane nodes.",
     remediation="Compare `talosctl etcd members` with the inventory's nodes, and with cluster.etcd.advertisedSubnets.",
-    failing="The member of a removed node is left.",
+    failing="A removed node is still an etcd member.",
     harmless="A node was removed after it had left etcd.",
 )
 API_UNREACHABLE = Rule(
     "ApiUnreachable",
-    summary="Talos' API of a node does not answer.",
-    remediation="Look at the node's console, and at the way to its port 50000.",
+    summary="A node's Talos API does not respond.",
+    remediation="Check the node's console and the network path to its port 50000.",
     failing="The node is off.",
-    harmless="The API answers, and refuses the client's certificate.",
+    harmless="The API responds but rejects the client certificate.",
 )
 MEMORY_TOO_SMALL = Rule(
     "MemoryTooSmall",
     summary="A node has less memory than Talos requires for its role.",
-    remediation="Give the machine more memory, also as its balloon's minimum.",
+    remediation="Give the machine more memory. If it uses ballooning, also raise the minimum.",
     failing="A control-plane node has 1 GiB.",
     harmless="A worker has 2 GiB.",
 )
@@ -62,18 +62,18 @@ DISK_TOO_SMALL = Rule(
     summary="A node has a smaller disk than Talos requires.",
     remediation="Give the machine a larger disk.",
     failing="The system disk has 5 GiB.",
-    harmless="A second disk is as small.",
+    harmless="A secondary disk has 5 GiB.",
 )
 DIAGNOSTIC = Rule(
     "Diagnostic",
-    summary="Talos has a diagnostic about a node.",
+    summary="Talos reports a diagnostic warning for a node.",
     remediation="Read `talosctl --nodes NODE get diagnostics --output yaml`.",
     failing="The node's address overlaps with the pod network.",
-    harmless="The diagnostic has gone with its cause.",
+    harmless="The diagnostic cleared after its cause was fixed.",
 )
 KUBELET_UNHEALTHY = Rule(
     "KubeletUnhealthy",
-    summary="Talos says that the service kubelet of a node is not healthy.",
+    summary="Talos reports that a node's kubelet service is unhealthy.",
     remediation="Read `talosctl --nodes NODE service kubelet` and `talosctl --nodes NODE logs kubelet`.",
     failing="The kubelet's image cannot be pulled.",
     harmless="The kubelet was restarted, and is healthy again.",
@@ -81,20 +81,20 @@ KUBELET_UNHEALTHY = Rule(
 NOT_BOOTED = Rule(
     "NotBooted",
     summary="A node has not finished Talos' boot sequence.",
-    remediation="`talosctl --nodes NODE services` shows what it waits for.",
+    remediation="Run `talosctl --nodes NODE services` to see what the node is waiting for.",
     failing="The service of an extension waits for its configuration.",
     harmless="The node has booted, and waits for a pod network.",
 )
 NODES_DIFFER = Rule(
     "NodesDiffer",
-    summary="Kubernetes has other Nodes or addresses than the inventory.",
+    summary="The Nodes or their addresses in Kubernetes differ from the inventory.",
     remediation="Compare `kubectl get nodes --output wide` with the inventory's nodes and addresses.",
     failing="A worker has never joined.",
     harmless="A worker has joined, and is not Ready.",
 )
 STATIC_POD_MISSING = Rule(
     "StaticPodMissing",
-    summary="A static pod of the control plane does not run on a node.",
+    summary="A control-plane static pod is not running on a node.",
     remediation="Read `talosctl --nodes NODE service kubelet` and `talosctl --nodes NODE logs kubelet`.",
     failing="The kubelet has not started the scheduler.",
     harmless="A worker has no static pods.",
@@ -108,21 +108,21 @@ CONTROL_PLANE_NOT_READY = Rule(
 )
 KUBE_PROXY_NOT_READY = Rule(
     "KubeProxyNotReady",
-    summary="A pod of kube-proxy is not ready.",
+    summary="A kube-proxy pod is not ready.",
     remediation="Read the events and logs of these pods in kube-system.",
-    failing="Its image cannot be pulled.",
+    failing="The kube-proxy image cannot be pulled.",
     harmless="The cluster has no kube-proxy.",
 )
 CORE_DNS_NOT_READY = Rule(
     "CoreDnsNotReady",
-    summary="A pod of CoreDNS is not ready.",
+    summary="A CoreDNS pod is not ready.",
     remediation="Read the events and logs of these pods in kube-system.",
-    failing="CoreDNS detects a loop, and ends.",
-    harmless="The cluster has no CoreDNS of Talos'.",
+    failing="CoreDNS detects a forwarding loop and exits.",
+    harmless="The cluster does not use the CoreDNS that Talos deploys.",
 )
 TALOS_CHECK_FAILED = Rule(
     "TalosCheckFailed",
-    summary="A check of `talosctl health` fails that has no rule of its own.",
+    summary="A `talosctl health` check that has no dedicated rule failed.",
     remediation="Run `talosctl health`.",
     failing="A check that a later version has added keeps waiting.",
     harmless="That check is skipped.",
@@ -148,18 +148,18 @@ RULES: Mapping[str, Rule] = {
     "coredns to report ready": CORE_DNS_NOT_READY,
     "all k8s nodes to report schedulable": CORDONED,
 }
-"""By talosctl's words for a check."""
+"""The rule for each check, keyed by talosctl's description of the check."""
 ADVICE: Mapping[Rule, str] = {
     NOT_READY: "Read the conditions of the Node.",
-    CORDONED: "Run `kubectl uncordon` when the work on it is done.",
+    CORDONED: "Run `kubectl uncordon` when maintenance on the node is finished.",
 }
-"""For the rules that are not Talos' own."""
+"""Advice for the rules that are not specific to Talos."""
 _UNLESS_A_NODE = {
     "etcd": Ref("Talos", "", "service etcd"),
     "kube-proxy": Ref("DaemonSet", "kube-system", "kube-proxy"),
     "coredns": Ref("Deployment", "kube-system", "coredns"),
 }
-"""The object of a check, by its first word."""
+"""The object to report if a failed check names no node, keyed by the check's first word."""
 _REPORT = re.compile(r"^waiting for ([^:\n]+): (.*(?:\n(?:[ \t]+\* .*|$))*)", re.MULTILINE)
 _PASSED, _BEGUN = frozenset({"OK", "SKIP"}), "..."
 _CUT_SHORT = re.compile(
@@ -171,7 +171,10 @@ _GRACE = 30.0
 
 @dataclass(frozen=True, slots=True)
 class Health:
-    """passed: the checks that passed or do not apply. failed: the next one, "" if there is none; because: its words."""
+    """The result of `talosctl health`.
+
+    passed: the checks that passed or do not apply. failed: the first failed check, or "". because: its error.
+    """
 
     passed: tuple[str, ...]
     failed: str = ""
@@ -182,7 +185,7 @@ class Health:
         if not self.failed:
             return []
         rule = RULES.get(self.failed, TALOS_CHECK_FAILED)
-        # Behind these words are the nodes that are as they should be.
+        # The "are not subset of" error lists the expected nodes, not the faulty ones.
         blaming = "" if "are not subset of" in self.because else self.because
         named = [Ref("Node", "", name) for name, address in nodes.items() if _names(blaming, name, address)]
         objects = named or [_UNLESS_A_NODE.get(self.failed.split()[0], Ref("Talos", "", "cluster"))]
@@ -192,7 +195,7 @@ class Health:
 
 
 def _names(text: str, node: str, address: str) -> bool:
-    """A static pod's name ends with that of its node."""
+    """Return whether a text mentions a node by its name, its address or one of its static pods."""
     own = rf"(?<![\w.-])(?:kube-(?:apiserver|scheduler|controller-manager)-)?{re.escape(node)}(?![\w.-])"
     return re.search(rf"{own}|(?<![\d.]){re.escape(address)}(?!\d)", text) is not None
 
@@ -206,7 +209,7 @@ def health(
 ) -> Health:
     """Run the checks in talosctl itself, for `within` + 30 seconds at most. addresses: of the control-plane nodes.
 
-    The nodes are given, so that a missing one is missed, and discovery may be off.
+    The nodes are passed explicitly, so that a missing node is detected and discovery is not required.
 
     Raises:
         CannotObserve: there is no talosctl, its role is not os:admin, it does not reach Kubernetes' API, or the time
@@ -220,7 +223,7 @@ def health(
     found = parse(done.stderr)
     if not done.returncode and found.passed and not found.failed:
         return found
-    # Its own two errors name nodes "with IPs"; any other is one of the way to Kubernetes' API.
+    # This check's own two errors contain "with IPs". Any other error is about reaching the Kubernetes API.
     unasked = found.failed == _FIRST_OF_KUBERNETES and " with IPs " not in found.because
     if found.because and not unasked and not OF_THE_CLIENT.search(found.because):
         return found

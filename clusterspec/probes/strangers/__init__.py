@@ -1,1 +1,1 @@
-"""What a visitor without an account, or any pod, may do."""
+"""Probes of the access that anonymous users and arbitrary pods have."""

@@ -1,4 +1,4 @@
-"""What a visitor without an account may do at an identity provider. All raise CannotObserve."""
+"""Check identity providers for open registration, open setup and default passwords. May raise CannotObserve."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.strangers.visitor import DEFAULT_PASSWORD, SETUP_OPEN, SIGN_UP_OPEN, Visitor
 
 _CHALLENGE = "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM"
-"""The example of RFC 7636: the client needs one, and no code is exchanged."""
+"""The example PKCE challenge from RFC 7636. The client requires one, but no code is ever exchanged."""
 
 
 def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
-    """Yield the realms with a form for registration, and the first administrator's usual password."""
+    """Yield findings for realms with open registration and for a default admin password."""
     for name in dict.fromkeys((realm, "master")):
         base = f"/realms/{quote(name, safe='')}"
         asked = {
@@ -41,7 +41,7 @@ def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
         return bool(visitor.data(path, urlencode(form).encode()))
 
     if visitor.has_password("admin", "admin", works):
-        what = "sign in as admin with the password of the product's examples"
+        what = "sign in as admin with the product's example password"
         yield visitor.may(DEFAULT_PASSWORD, what, path)
 
 
@@ -58,7 +58,7 @@ def authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]
     for slug in sorted({*enrollments, linked.partition("/")[0]} - {""}):
         if first_stage(slug).get("component") in {"ak-stage-prompt", "ak-stage-captcha"}:
             advice = "Begin the flow with an invitation stage, or delete it."
-            yield visitor.may(SIGN_UP_OPEN, f"sign up by the flow {slug}", f"/if/flow/{slug}/", advice)
+            yield visitor.may(SIGN_UP_OPEN, f"sign up through the flow {slug}", f"/if/flow/{slug}/", advice)
     what, advice = "set the password of akadmin", "Complete the initial setup."
     if first_stage("initial-setup").get("component") == "ak-stage-prompt":
         yield visitor.may(SETUP_OPEN, what, "/if/flow/initial-setup/", advice)

@@ -1,4 +1,4 @@
-"""The roles of Vault that admit anybody, and what every token may do."""
+"""Find Vault roles that anyone can log in to, and excessive permissions in the default policy."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ from clusterspec.probes.secret_stores.vault_reader import Reader
 
 BOUND_TO_EVERY_ACCOUNT = Rule(
     "BoundToEveryAccount",
-    summary="A role of Vault admits anybody.",
+    summary="A Vault role lets anyone log in.",
     remediation="Bind the role to the accounts that need it.",
-    failing="A role for Kubernetes is bound to the accounts `*`.",
-    harmless="A role for OIDC admits every user, with only the policy `default`.",
+    failing="A Kubernetes auth role is bound to the ServiceAccount name `*`.",
+    harmless="An OIDC role admits every user but only grants the `default` policy.",
 )
 GRANTED_TO_EVERY_TOKEN = Rule(
     "GrantedToEveryToken",
-    summary="Vault's policy `default`, which every token has, grants more than a token's own affairs.",
-    remediation="Move these paths to a policy of their own.",
-    failing="It allows reading `secret/*`.",
-    harmless="It has a further path that it denies.",
+    summary="Vault's `default` policy, which every token has, grants more than token self-management.",
+    remediation="Move these paths to a separate policy.",
+    failing="The policy allows reading `secret/*`.",
+    harmless="The policy has an additional path with `deny`.",
     former_reasons=("GrantedToEveryAccount",),
 )
 
@@ -38,7 +38,7 @@ _BOUND = ("bound_claims", "bound_subject")
 
 
 def open_to_anybody(vault: Reader) -> list[Finding]:
-    """Return the roles that are bound to nobody in particular, and excess rights of every token.
+    """Return findings for unrestricted roles and for excessive permissions in the default policy.
 
     Raises CannotObserve.
     """
@@ -56,7 +56,7 @@ def open_to_anybody(vault: Reader) -> list[Finding]:
                 Finding.of(BOUND_TO_EVERY_ACCOUNT, Ref("Vault", "", f"role {path}"), message, *bounds)
             )
     if paths := list(_beyond_itself(str(vault.get("sys/policies/acl/default").get("policy", "")))):
-        message = f"every token has rights at {', '.join(paths)}"
+        message = f"every token has permissions on {', '.join(paths)}"
         found.append(Finding.of(GRANTED_TO_EVERY_TOKEN, Ref("Vault", "", "policy default"), message))
     return found
 
@@ -67,11 +67,11 @@ def _anybody(kind: str, role: JsonObject, policies: list[str]) -> str:
         where = "any namespace" if "*" in spaces else ", ".join(spaces) or "the selected namespaces"
         if "*" in names:
             return f"every pod of {where}"
-        return f"each pod of {where} with the account {', '.join(names)}" * (
+        return f"each pod of {where} with the ServiceAccount {', '.join(names)}" * (
             "*" in spaces or "default" in names
         )
     if kind in {"jwt", "oidc"} and set(policies) - {"default"}:
-        return "everybody whom the identity provider knows" * (not any(map(role.get, _BOUND)))
+        return "every user of the identity provider" * (not any(map(role.get, _BOUND)))
     unbound = not (role.get("secret_id_bound_cidrs") or role.get("token_bound_cidrs"))
     return "whoever knows its role_id" * (
         kind == "approle" and not role.get("bind_secret_id", True) and unbound

@@ -1,4 +1,4 @@
-"""A visitor without an account at one website, and what no website should show one."""
+"""An anonymous client for one website, and the rules for content that must not be public."""
 
 from __future__ import annotations
 
@@ -26,38 +26,38 @@ from clusterspec.probes.web import http, redirects
 
 SIGN_UP_OPEN = Rule(
     "SignUpOpen",
-    summary="A visitor can make an account.",
+    summary="Anonymous users can create an account.",
     remediation="Turn registration off.",
-    failing="Gitea shows its form for signing up.",
+    failing="Gitea shows its sign-up form.",
     harmless="Registration needs an invitation.",
 )
 SETUP_OPEN = Rule(
     "SetupOpen",
-    summary="A visitor can set a product up, and so become its administrator.",
+    summary="Anonymous users can run a product's initial setup and become its administrator.",
     remediation="Complete the initial setup.",
-    failing="Vault says at its public name that it is not initialized.",
+    failing="Vault reports at its public hostname that it is not initialized.",
     harmless="A proxy answers every path with a page of its own.",
 )
 DEFAULT_PASSWORD = Rule(
     "DefaultPassword",
-    summary="An administrator has the password of the product's examples.",
+    summary="An administrator account uses the product's default or example password.",
     remediation="Change the password.",
     failing="Grafana accepts `admin` with `prom-operator`.",
     harmless="The account is called `admin`, and has the inventory's password.",
 )
 ANONYMOUS_READ = Rule(
     "AnonymousRead",
-    summary="A visitor without an account can read an application's data.",
-    remediation="Require a login for it.",
+    summary="Anonymous users can read an application's data.",
+    remediation="Require a login to read this data.",
     failing="Harbor has a public project with images.",
     harmless="Harbor's only public project is a proxy cache.",
 )
 INTERNALS_PUBLIC = Rule(
     "InternalsPublic",
-    summary="A website shows a visitor its metrics, profiles, environment or Git folder.",
+    summary="A website exposes its metrics, profiles, environment or Git directory to anonymous users.",
     remediation="Block the path at the Ingress.",
-    failing="`/metrics` answers with metrics.",
-    harmless="`/metrics` answers with the website's first page.",
+    failing="`/metrics` returns metrics.",
+    harmless="`/metrics` returns the website's front page.",
 )
 
 
@@ -69,17 +69,17 @@ _INTERNALS = {
     "/metrics": r"\A# (HELP|TYPE) ",
     "/actuator/env": r'"propertySources"',
 }
-"""Paths for operators, each with a sign of its content: many websites answer every path with their first page."""
+"""Internal paths with a pattern for their content, since many websites return their front page for any path."""
 
 
 def no_password(_account: str) -> str:
-    """Know the password of no account."""
+    """Return "" for every account. The default for `Visitor.password_of`."""
     return ""
 
 
 @dataclass(frozen=True, slots=True)
 class Visitor:
-    """Requests without a credential of the owner's, except in `has_password`.
+    """An anonymous HTTP client for one website. Only `has_password` uses the operator's credentials.
 
     object: the website as findings name it. password_of: returns the inventory's password of an account, or "".
     """
@@ -160,14 +160,14 @@ class Visitor:
             raise CannotObserve(f"https://{self.host}{path}", self.vantage.name, str(error)) from None
 
     def may(self, rule: Rule, what: str, path: str, remediation: str | None = None) -> Finding:
-        """Return the finding that a visitor may do something."""
+        """Return a finding that an anonymous user can perform an action."""
         evidence = f"https://{self.host}{path} from {self.vantage.name}"
         return Finding.of(
             rule, self.object, f"a visitor without an account may {what}", evidence, remediation=remediation
         )
 
     def defaults(self, path: str, *logins: tuple[str, str]) -> Iterator[Finding]:
-        """Yield the first published login that works at a path of the API that needs one."""
+        """Yield a finding for the first default login that works on a protected API path."""
         if self.data(path) is not None:
             return
 
@@ -192,7 +192,7 @@ class Visitor:
 
 
 def internals(visitor: Visitor) -> Iterator[Finding]:
-    """Yield the pages for operators that a website shows to anybody. Raises CannotObserve."""
+    """Yield findings for internal endpoints that a website exposes publicly. Raises CannotObserve."""
     for path, sign in _INTERNALS.items():
         reply = visitor.ask(path)
         if reply.status == HTTPStatus.OK and re.search(sign, reply.text[:5000]):

@@ -109,7 +109,7 @@ def _is_login_url(url: str) -> bool:
 
 
 def _is_authorization_request(url: str) -> bool:
-    """With `prompt=none`, a site only checks for an existing session, and may continue without one."""
+    """Return whether a URL starts a login. With `prompt=none`, a site only checks for an existing session."""
     query = parse_qs(urlsplit(url).query)
     return query.get("prompt") != ["none"] and any(
         names <= query.keys() for names in _AUTHORIZATION_PARAMETERS
@@ -133,7 +133,7 @@ def _parse_html(response: Response) -> Layout:
 
 
 def _demands_credentials(response: Response) -> bool:
-    """An IP allowlist and a directory without an index also return 403."""
+    """Return whether a 403 asks for a login. An IP allowlist or a directory without an index also returns 403."""
     layout, message = _parse_html(response), response.text[:_MAX_ERROR_LENGTH]
     if "www-authenticate" in response.headers or layout.login_form or layout.has_login_button:
         return True
@@ -147,7 +147,7 @@ def _is_sparse(layout: Layout) -> bool:
 
 
 def _classify_redirect_target(url: str, layout: Layout) -> Barrier:
-    """The redirect is one piece of evidence, so the page needs less than one that is served in place."""
+    """Classify the page after a redirect. The redirect itself suggests a login, so less evidence is needed."""
     is_login_url = _is_login_url(url)
     has_return_url = any(map(_RETURN_PARAMETER.fullmatch, parse_qs(urlsplit(url).query)))
     is_bare = _is_sparse(layout) and not layout.text_length

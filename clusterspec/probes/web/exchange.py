@@ -1,7 +1,7 @@
-"""One request to one address, exactly as it is written, and the beginning of its answer.
+"""Send one raw HTTP request to a specific address and read the start of the response.
 
-No certificate is verified, so a request must contain no secret. Unlike `http`, it neither normalises a path nor reads
-an endless or large answer to its end.
+Certificates are not verified, so requests must not contain secrets. Unlike `http`, this module does not normalise
+paths or read large or endless responses in full.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ _MOST_BODY_BYTES = 65_536
 _BODY_SECONDS = 1.0
 """The longest pause within a body: a stream of events has no end."""
 _STATUS_LINE = re.compile(rb"HTTP/1\.\d (\d{3})\b")
-# Without text/html, proxies for logins answer 401 where a browser is sent to the login.
+# Without text/html, authenticating proxies return 401 instead of redirecting to the login.
 _HEADERS = {"User-Agent": "clusterspec", "Accept": "text/html,*/*;q=0.8", "Connection": "close"}
 _NO_HEADERS: Mapping[str, str] = {}
 
 
 @dataclass(frozen=True, slots=True)
 class Endpoint:
-    """Where a host is asked. name: its host name, for SNI and the header Host."""
+    """The address and port at which a host is requested. name: the hostname for SNI and the Host header."""
 
     vantage: Vantage
     name: str
@@ -82,7 +82,7 @@ def ask(
 
 
 def announce(endpoint: Endpoint, path: str, size: int, timeout: float) -> Response | NetworkFailure:
-    """Announce a GET with a body of so many bytes, send none of them, and return the first status, which may be 100."""
+    """Send only the headers of a GET with a `size`-byte body, and return the first status, which may be 100."""
     headers = {"Content-Length": str(size), "Expect": "100-continue"}
     with Bounded(endpoint.vantage, timeout) as bounded:
         try:

@@ -1,4 +1,4 @@
-"""What an anonymous client receives from a website: content, or a demand for a login."""
+"""Check whether a website serves content to an anonymous client or requires a login."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Visit:
 
     @property
     def served(self) -> bool:
-        """Whether the application answered without a login. An error of a server shows nothing of it."""
+        """Whether the application served content without a login. A server error does not count."""
         return not (self.asks or self.doubt) and self.status < HTTPStatus.INTERNAL_SERVER_ERROR
 
     def __str__(self) -> str:

@@ -1,4 +1,4 @@
-"""A page as Firecrawl scrapes it (API v2). An observation takes at most a minute."""
+"""Scrape a page through Firecrawl (API v2), in at most a minute."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ _FIRECRAWL = Ref("Application", "", "firecrawl")
 _OPTIONS = {
     "formats": ["markdown"],
     "onlyMainContent": False,
-    # Not from its cache.
+    # Bypass Firecrawl's cache.
     "maxAge": 0,
-    # Its images do not trust staging, and other scenarios verify the certificates.
+    # Firecrawl's images do not trust the staging CA, and other scenarios verify the certificates.
     "skipTlsVerification": True,
     "timeout": 45_000,
 }
@@ -33,17 +33,17 @@ _WORD = re.compile(r"[^\W_]+")
 
 SCRAPE_FAILED = Rule(
     "ScrapeFailed",
-    "Firecrawl does not answer a request to scrape a page, or answers with an error.",
-    remediation="see the logs of its API, its workers and its Playwright service",
+    "Firecrawl does not respond to a scrape request, or returns an error.",
+    remediation="Check the logs of Firecrawl's API, workers and Playwright service.",
     failing="No worker takes the job, and the request times out.",
-    harmless="The answer is slow, and has the page.",
+    harmless="The response is slow but contains the page.",
 )
 WRONG_PAGE = Rule(
     "WrongPage",
-    "Firecrawl reports a success, but has got an error page or another website.",
-    remediation="its pods must resolve and reach the website",
-    failing="It has got the default page of the ingress controller.",
-    harmless="It has got the page, as Markdown.",
+    "Firecrawl reports success but scraped an error page or a different website.",
+    remediation="Check that Firecrawl's pods can resolve and reach the website.",
+    failing="Firecrawl scraped the ingress controller's default page.",
+    harmless="Firecrawl returned the expected page as Markdown.",
 )
 
 
@@ -51,7 +51,7 @@ def unscraped(vantage: Vantage, origin: str, url: str, text: str, roots: Path | 
     """Return why Firecrawl at "https://HOST" does not return a page with this text.
 
     Raises:
-        CannotObserve: it demands an API key.
+        CannotObserve: Firecrawl requires an API key.
 
     """
     body, headers = json.dumps({"url": url, **_OPTIONS}).encode(), {"Content-Type": "application/json"}
@@ -61,11 +61,11 @@ def unscraped(vantage: Vantage, origin: str, url: str, text: str, roots: Path | 
     if isinstance(reply, NetworkFailure):
         return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(reply)),)
     if reply.status == HTTPStatus.UNAUTHORIZED:
-        raise CannotObserve(f"a scrape of {url}", vantage.name, f"Firecrawl demands an API key: {reply}")
+        raise CannotObserve(f"a scrape of {url}", vantage.name, f"Firecrawl requires an API key: {reply}")
     answer = parsed(reply.body) or {}
     if answer.get("success") is not True:
         return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(answer.get("error") or reply)[:300]),)
-    # A page with an error is a success too.
+    # Firecrawl also reports success for an error page.
     status, markdown = (
         part(answer, "data", "metadata").get("statusCode"),
         part(answer, "data").get("markdown"),

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 _NO_HEADERS: Mapping[str, str] = {}
 REDIRECTS = frozenset({301, 302, 303, 307, 308})
-"""The statuses by which a server names another location."""
+"""The HTTP redirect status codes."""
 _LOOPBACK = frozenset({"localhost", "127.0.0.1", "::1"})
 
 
@@ -103,7 +103,7 @@ def session(
 
     Args:
         vantage: the source of the connections.
-        verify: a PEM file of the only authorities to trust; None or True: see `authorities.trusted`; False: any.
+        verify: a PEM file of the only CAs to trust; None or True: see `authorities.trusted`; False: any.
         cert: PEM files of a client certificate and its key.
         timeout: seconds for each connect and each read.
         server: the name under which a refusal of a credential is remembered (`refusals`); by default the URL's host.

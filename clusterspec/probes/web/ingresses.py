@@ -41,7 +41,7 @@ class Ingress:
     authenticated: bool = False
 
     def covers(self, host: str) -> bool:
-        """Return whether it has TLS for a host, perhaps by a wildcard for its first label."""
+        """Return whether the Ingress has TLS for a host, perhaps by a wildcard for its first label."""
         return any(routes.covers(name, host) for name in self.tls)
 
     def routes(self, host: str, path: str) -> bool:

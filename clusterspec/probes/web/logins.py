@@ -1,4 +1,4 @@
-"""The credential in an HTTP request, and the answers that refuse one."""
+"""Extract the credential from an HTTP request, and recognize responses that reject it."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _OTHER_REFUSALS = (
     # Headscale 0.26 answers with this word alone.
     (HTTPStatus.INTERNAL_SERVER_ERROR, re.compile(r"\AUnauthorized\s*\Z")),
 )
-"""Of products that do not answer 401. Any other 403 refuses the request, not the credential."""
+"""Credential rejections by products that do not use 401. Any other 403 only denies the request."""
 _OAUTH_ERRORS = frozenset({"invalid_client", "invalid_grant", "invalid_token", "unauthorized_client"})
 _FORM = "application/x-www-form-urlencoded"
 
@@ -67,13 +67,13 @@ def _form(request: requests.PreparedRequest) -> dict[str, str]:
 
 
 def _credential(request: requests.PreparedRequest, form: dict[str, str], server: str) -> Credential | None:
-    """Return None for a login page too: only users that a scenario has made sign in there."""
+    """Return a request's credential, if any. Login forms are ignored, because only test users sign in there."""
     if form.get("grant_type") == "password":
         return Credential(server, form.get("password", ""), form.get("username", ""))
     for name, value in request.headers.items():
         if value and _HEADERS.fullmatch(name):
             scheme, _, encoded = str(value).partition(" ")
-            # An OAuth client names itself by Basic too, but is no account that could be locked.
+            # OAuth clients also use Basic authentication, but they are not accounts that can be locked.
             if scheme.lower() == "basic" and "grant_type" not in form:
                 account, _, password = _decoded(encoded).partition(":")
                 return Credential(server, password, account) if password else Credential(server, encoded)
@@ -102,7 +102,7 @@ def _refusal(reply: requests.Response, form: dict[str, str]) -> Refusal | None:
 
 
 def _repeated(request: requests.PreparedRequest, refusal: Refusal) -> requests.Response:
-    """Return an answer with the status of the refusal, and the reason in the fields in which products give theirs."""
+    """Build a response that replays an earlier refusal, with the reason in the usual JSON error fields."""
     said: dict[str, object] = {"message": NOT_SENT_AGAIN, "errors": [NOT_SENT_AGAIN]}
     if refusal.error:
         said = {"error": refusal.error, "error_description": NOT_SENT_AGAIN}

@@ -1,4 +1,4 @@
-"""A page as a visitor without a login gets it, after the redirects within its host."""
+"""Fetch a page as an anonymous user, following redirects within its host."""
 
 from __future__ import annotations
 
@@ -31,9 +31,9 @@ _COMMENT = re.compile(r"<!--(?:(?!<!--).)*?-->", re.DOTALL)
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """The last answer, and its URL.
+    """The final response and its URL.
 
-    redirects: all locations on the way, also one that was not followed. repeats: they were seen to go round.
+    redirects: all locations on the way, also one that was not followed. repeats: a redirect loop was detected.
     requested_url: the URL of the first request.
     """
 
@@ -45,22 +45,22 @@ class Page:
 
     @classmethod
     def at(cls, hop: Hop[Response]) -> Page:
-        """Return the page of a visitor who has come so far."""
+        """Return the page for one hop of a redirect chain."""
         return cls(hop.url, hop.answer, hop.locations, requested_url=hop.first_url)
 
     @property
     def served(self) -> bool:
-        """Whether its status is one of success."""
+        """Whether the status is 2xx."""
         return HTTPStatus.OK <= self.response.status < HTTPStatus.MULTIPLE_CHOICES
 
     @property
     def loops(self) -> bool:
-        """Whether its redirects do not end."""
+        """Whether the redirects loop or exceed the limit."""
         return self.repeats or len(self.redirects) > MOST_REDIRECTS
 
     @property
     def dead_end(self) -> bool:
-        """Whether its redirects loop, or end at a server's error."""
+        """Whether the redirects loop or end in a server error."""
         return self.loops or self.response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
 
     def has(self, text: str) -> bool:
@@ -99,7 +99,7 @@ class Page:
 
     @property
     def asks(self) -> str:
-        """How it asks for a login or denies access; "" if it does not, or if that is unclear."""
+        """How the page asks for a login or denies access; "" if it does not, or if that is unclear."""
         return self.barrier.evidence
 
     def __str__(self) -> str:
@@ -128,10 +128,10 @@ def visit(
 def follow(
     vantage: Vantage, url: str, roots: Path | None = None, *, timeout: float = 10.0, abroad: bool = False
 ) -> Page | NetworkFailure:
-    """As `visit`, in 11 timeouts at most, but a loop of redirects is a page too."""
+    """Like `visit`, but return a redirect loop as a page. Takes at most 11 timeouts."""
     jar, host = RequestsCookieJar(), urlsplit(url).hostname
 
-    def ask(url: str) -> Response | NetworkFailure:
+    def fetch(url: str) -> Response | NetworkFailure:
         return http.request(vantage, "GET", url, verify=roots, jar=jar, timeout=timeout)
 
     def may_follow(hop: Hop[Response]) -> bool:
@@ -139,5 +139,5 @@ def follow(
         is_permitted = target.hostname == host or (abroad and not Page.at(hop).asks)
         return is_permitted and target.scheme in {"http", "https"}
 
-    last = last_hop(url, ask, may_follow, requests=MOST_REDIRECTS + 1)
+    last = last_hop(url, fetch, may_follow, requests=MOST_REDIRECTS + 1)
     return Page.at(last) if isinstance(last, Hop) else last

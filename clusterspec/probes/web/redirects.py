@@ -19,18 +19,18 @@ class _Answer(Protocol):
 
 
 A = TypeVar("A", bound=_Answer)
-NO_URL = Malformed("it redirects to something that is no URL")
+NO_URL = Malformed("it redirects to an invalid URL")
 
 
 @dataclass(frozen=True, slots=True)
 class Hop(Generic[A]):
-    """An answer, and the way to it. URLs may hold codes and tokens, and are not shown.
+    """A response and the redirects that led to it. URLs may hold codes and tokens, and are not shown.
 
     Attributes:
-        url: what was requested.
-        answer: to that request.
-        target: where the answer leads; "" if it is no redirect.
-        locations: of all redirects so far, with the target.
+        url: the requested URL.
+        answer: the response.
+        target: the redirect target; "" if the response is not a redirect.
+        locations: all redirect locations so far, including the target.
         is_endless: the target would have been followed, but for the limit.
         first_url: the URL of the first request.
 
@@ -60,7 +60,7 @@ def last_hop(
 ) -> Hop[A] | NetworkFailure:
     """Request a URL, and then each target that `may_follow` accepts.
 
-    requests: the most that are sent. target: like `location`, for a caller that knows further kinds of redirect.
+    requests: the request limit. target: like `location`, for a caller that knows further kinds of redirect.
     """
     locations: tuple[str, ...] = ()
     first_url = url

@@ -1,4 +1,4 @@
-"""The objects by which a cluster publishes hosts, of those kinds that it has."""
+"""List the Ingresses, routes and related objects through which a cluster publishes hosts."""
 
 from __future__ import annotations
 
@@ -27,19 +27,19 @@ PLURALS: Mapping[str, Mapping[str, str]] = {
     "gateway.envoyproxy.io": {"SecurityPolicy": "securitypolicies"},
     "gateway.kgateway.dev": {"TrafficPolicy": "trafficpolicies"},
 }
-"""By API group and kind."""
+"""Plural resource names by API group and kind."""
 
 
 @dataclass(frozen=True, slots=True)
 class Routing:
-    """items: the objects, each with its kind, without those of scenarios. forbidden: kinds that may not be listed."""
+    """A cluster's routing objects. items: excludes those that scenarios created. forbidden: kinds denied by RBAC."""
 
     items: tuple[JsonObject, ...]
     forbidden: tuple[str, ...] = ()
 
 
 def need_rights(groups: Mapping[str, Mapping[str, str]] = PLURALS) -> None:
-    """Record the rights for all these kinds: a role from a cluster without one must also serve a cluster with it."""
+    """Record list permissions for all these kinds, so that a derived role also works on clusters with more CRDs."""
     names = (f"{plural}.{group}" for group, plurals in groups.items() for plural in plurals.values())
     rights.need(*(rights.Right("list", name) for name in names))
 

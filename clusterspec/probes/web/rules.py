@@ -1,4 +1,4 @@
-"""The rules of this subject that several modules apply."""
+"""HTTP rules that several modules share."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from clusterspec.findings.rule import Rule
 
 UNANSWERED = Rule(
     "NoAnswer",
-    summary="A server gives no answer to a request, or fails with an error of its own.",
-    remediation="Read its log, and that of the proxy.",
+    summary="A server does not respond to a request, or returns a server error.",
+    remediation="Check the logs of the server and of its proxy.",
     failing="Prometheus' pod is ready, and its port refuses the connection.",
     harmless="The server answers that the request is not allowed.",
 )

@@ -1,4 +1,4 @@
-"""What an HTTPS client needs besides an answer: large requests, and connections that stay open while idle."""
+"""Test whether an HTTPS server accepts large requests and keeps idle connections open."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _BROKEN = 500
 _STATUS = re.compile(rb"HTTP/1\.\d (\d{3})\b")
 _LINE = 1000
 _AWAITED = 10.0
-"""Seconds in which a proxy answers an announced size; it needs no byte of the body."""
+"""Seconds to wait for a proxy to respond to the Content-Length header, which needs no body."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +75,7 @@ class Session:
             return Idle(closed=True)
 
     def announce(self, size: int) -> Announced | NetworkFailure:
-        """Announce a POST with so many bytes, and return the first answer. No byte of it is sent."""
+        """Send only the headers of a POST with a `size`-byte body, and return the first response."""
         self.secure.settimeout(deadlines.scale_timeout(_AWAITED))
         try:
             self.secure.sendall(
@@ -113,7 +113,7 @@ def session(
 
 
 def announce(vantage: Vantage, host: str, size: int, roots: Path | None) -> Announced | NetworkFailure:
-    """Announce a POST with so many bytes to a website, as `Session.announce`."""
+    """Announce a POST of `size` bytes to a website, as `Session.announce`."""
     with session(vantage, host, roots) as opened:
         return opened if isinstance(opened, NetworkFailure) else opened.announce(size)
 
