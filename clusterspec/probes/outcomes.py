@@ -150,7 +150,7 @@ _NO_ROUTE = {
     errno.EPERM,
     errno.EINVAL,
 }
-_DEPTH = 12
+_MAX_CAUSES = 12
 
 
 def record_timeout(seconds: float) -> TimedOut:
@@ -165,16 +165,16 @@ def classify(exc: BaseException, *, after: float = 0.0) -> NetworkFailure | None
     Libraries wrap the exception of a socket: urllib3 in `reason`, requests in `args`, others by `from`.
     after: the timeout in seconds, for `TimedOut`.
     """
-    for link in _chain(exc):
-        failure = _one(link, after)
+    for link in _walk_causes(exc):
+        failure = _classify_exception(link, after)
         if failure is not None:
             return failure
     return None
 
 
-def _chain(exc: BaseException) -> Iterator[BaseException]:
+def _walk_causes(exc: BaseException) -> Iterator[BaseException]:
     queue, seen = [exc], set[int]()
-    while queue and len(seen) < _DEPTH:
+    while queue and len(seen) < _MAX_CAUSES:
         link = queue.pop(0)
         if id(link) in seen:
             continue
@@ -182,10 +182,10 @@ def _chain(exc: BaseException) -> Iterator[BaseException]:
         yield link
         # Without __context__, which may be an unrelated exception.
         inner = (getattr(link, "reason", None), *link.args, link.__cause__)
-        queue.extend(one for one in inner if isinstance(one, BaseException))
+        queue.extend(candidate for candidate in inner if isinstance(candidate, BaseException))
 
 
-def _one(exc: BaseException, after: float) -> NetworkFailure | None:  # noqa: C901, PLR0911, PLR0912 - a table
+def _classify_exception(exc: BaseException, after: float) -> NetworkFailure | None:  # noqa: C901, PLR0911, PLR0912 - a table
     match exc:
         case CannotResolve():
             return Unresolvable(exc.name, exc.reason)

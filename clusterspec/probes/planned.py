@@ -131,13 +131,13 @@ def send_span(
 
 def printed(vantage: Vantage, command: Sequence[str], folder: Path) -> tuple[str, ...]:
     """Return the lines that a command prints in a folder, in at most 30 s. Raises CannotObserve if it fails."""
-    done = vantage.run(["sh", "-c", 'cd "$0" && exec "$@"', str(folder), *command])
-    if done.returncode:
-        raise CannotObserve(f"the output of {command[0]}", vantage.name, str(done))
-    return tuple(line for line in done.stdout.splitlines() if line.strip())
+    process = vantage.run(["sh", "-c", 'cd "$0" && exec "$@"', str(folder), *command])
+    if process.returncode:
+        raise CannotObserve(f"the output of {command[0]}", vantage.name, str(process))
+    return tuple(line for line in process.stdout.splitlines() if line.strip())
 
 
 def volume_names(api: Api) -> tuple[str, ...]:
     """Return the names of the PersistentVolumes. Raises CannotObserve."""
-    found = api.list("the PersistentVolumes", "/api/v1/persistentvolumes", metadata=True)
-    return tuple(each["metadata"]["name"] for each in found)
+    volumes = api.list("the PersistentVolumes", "/api/v1/persistentvolumes", metadata=True)
+    return tuple(volume["metadata"]["name"] for volume in volumes)

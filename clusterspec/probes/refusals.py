@@ -25,7 +25,7 @@ from typing import IO
 
 from clusterspec.probes.outcomes import CannotObserve
 
-_MOST_REFUSALS = 3
+_MAX_REFUSALS = 3
 """The limit of failed logins per account within `_COUNTED_SECONDS`. Leaves room for a typo by the owner."""
 _COUNTED_SECONDS = 5 * 60
 _GUESS_KEPT_SECONDS = 13 * 3600
@@ -85,7 +85,7 @@ class Attempt:
 
 _ledgers: list[Ledger | None] = [None]
 """A stack of ledgers. All threads of this process use the last one."""
-_met: list[str] = []
+_refusal_messages: list[str] = []
 """A message for each refusal that this process has encountered."""
 
 
@@ -123,8 +123,8 @@ def changing() -> Generator[Ledger | None]:
 
 def watch() -> Callable[[], str | None]:
     """Return a function that reports the first refusal after this call, or None if there has been none."""
-    known = len(_met)
-    return lambda: _met[known] if len(_met) > known else None
+    initial_count = len(_refusal_messages)
+    return lambda: _refusal_messages[initial_count] if len(_refusal_messages) > initial_count else None
 
 
 @contextmanager
@@ -148,19 +148,19 @@ def attempt(credential: Credential) -> Generator[Attempt]:
         if state == _ACCEPTED:
             fcntl.flock(file, fcntl.LOCK_UN)
         elif state:
-            _met.append(_sentence(credential))
+            _refusal_messages.append(_describe_refusal(credential))
             yield Attempt(earlier=Refusal(**json.loads(state)))
             return
         else:
-            _spare_account(ledger, credential)
+            _prevent_lockout(ledger, credential)
         outcome = Attempt()
         yield outcome
         if outcome.refusal and not (state == _ACCEPTED and ledger.recovering):
-            _write(file, json.dumps(asdict(outcome.refusal)))
+            _write_state(file, json.dumps(asdict(outcome.refusal)))
             _count_refusal(ledger, credential)
-            _met.append(_sentence(credential))
+            _refusal_messages.append(_describe_refusal(credential))
         elif outcome.accepted and not state:
-            _write(file, _ACCEPTED)
+            _write_state(file, _ACCEPTED)
 
 
 def guess(server: str, account: str, published: str, works: Callable[[], bool]) -> bool:
@@ -173,65 +173,67 @@ def guess(server: str, account: str, published: str, works: Callable[[], bool]) 
     ledger = _ledgers[-1]
     if ledger is None:
         return works()
-    file = _lasting_file(ledger, "guess", server, account, published)
-    if _times_within(ledger, file, _GUESS_KEPT_SECONDS):
+    file = _get_persistent_file(ledger, "guess", server, account, published)
+    if _read_recent_times(ledger, file, _GUESS_KEPT_SECONDS):
         return False
     try:
         ledger.lasting.mkdir(parents=True, exist_ok=True)
         file.write_text("", encoding="utf-8")
     except OSError as error:
-        why = f"none is tried, since the attempt cannot be recorded in {ledger.lasting}: {error.strerror}"
-        raise CannotObserve(f"the default passwords at {server}", "this machine", why) from None
+        reason = f"none is tried, since the attempt cannot be recorded in {ledger.lasting}: {error.strerror}"
+        raise CannotObserve(f"the default passwords at {server}", "this machine", reason) from None
     if works():
         return True
     file.write_text(f"{ledger.now()}\n", encoding="utf-8")
     return False
 
 
-def _sentence(credential: Credential) -> str:
+def _describe_refusal(credential: Credential) -> str:
     return f"{credential.server} refuses {credential}, so it is not sent again in this run"
 
 
-def _write(file: IO[str], state: str) -> None:
+def _write_state(file: IO[str], state: str) -> None:
     fcntl.flock(file, fcntl.LOCK_EX)
     file.truncate(0)
     file.write(state)
     file.flush()
 
 
-def _lasting_file(ledger: Ledger, kind: str, *names: str) -> Path:
+def _get_persistent_file(ledger: Ledger, kind: str, *names: str) -> Path:
     return ledger.lasting / f"{kind}-{hashlib.sha256(json.dumps(names).encode()).hexdigest()[:32]}"
 
 
-def _times_within(ledger: Ledger, file: Path, seconds: float) -> list[float]:
+def _read_recent_times(ledger: Ledger, file: Path, seconds: float) -> list[float]:
     """Return the recent Unix times in a file; one that is missing or broken has none."""
     try:
         times = [float(line) for line in file.read_text(encoding="utf-8").split()]
     except (OSError, ValueError):
         return []
-    return [when for when in times if 0 <= ledger.now() - when < seconds]
+    return [timestamp for timestamp in times if 0 <= ledger.now() - timestamp < seconds]
 
 
-def _refusals_of(ledger: Ledger, credential: Credential) -> tuple[Path, list[float]]:
-    file = _lasting_file(ledger, "refused", credential.server, credential.account.lower())
-    return file, _times_within(ledger, file, _COUNTED_SECONDS)
+def _read_refusals(ledger: Ledger, credential: Credential) -> tuple[Path, list[float]]:
+    file = _get_persistent_file(ledger, "refused", credential.server, credential.account.lower())
+    return file, _read_recent_times(ledger, file, _COUNTED_SECONDS)
 
 
-def _spare_account(ledger: Ledger, credential: Credential) -> None:
-    _, times = _refusals_of(ledger, credential)
-    if credential.account and len(times) >= _MOST_REFUSALS:
-        why = (
+def _prevent_lockout(ledger: Ledger, credential: Credential) -> None:
+    _, times = _read_refusals(ledger, credential)
+    if credential.account and len(times) >= _MAX_REFUSALS:
+        reason = (
             f"{len(times)} logins of {credential.account} were refused in the last five minutes, and more could "
             "lock the account; run again in five minutes"
         )
-        _met.append(f"{credential.server}: {why}")
-        raise CannotObserve(f"a login at {credential.server}", "this machine", why)
+        _refusal_messages.append(f"{credential.server}: {reason}")
+        raise CannotObserve(f"a login at {credential.server}", "this machine", reason)
 
 
 def _count_refusal(ledger: Ledger, credential: Credential) -> None:
     if credential.account:
-        file, times = _refusals_of(ledger, credential)
+        file, times = _read_refusals(ledger, credential)
         # Without this folder, the limit of one refusal in a run still holds.
         with suppress(OSError):
             ledger.lasting.mkdir(parents=True, exist_ok=True)
-            file.write_text("".join(f"{when}\n" for when in (*times, ledger.now())), encoding="utf-8")
+            file.write_text(
+                "".join(f"{timestamp}\n" for timestamp in (*times, ledger.now())), encoding="utf-8"
+            )

@@ -20,11 +20,11 @@ def words(script: str) -> Iterator[str]:
 
 def options(script: str) -> Iterator[tuple[str, str]]:
     """Yield the options with a value, as ("--name", "value"), also of `--name=value`."""
-    before = ""
+    previous_word = ""
     for word in words(script):
         name, equals, value = word.partition("=")
         if name.startswith("--") and equals:
             yield name, value
-        elif before.startswith("--") and not word.startswith("-"):
-            yield before, word
-        before = "" if equals else word
+        elif previous_word.startswith("--") and not word.startswith("-"):
+            yield previous_word, word
+        previous_word = "" if equals else word

@@ -19,12 +19,12 @@ Listener = Callable[[str, str], None]
 LISTENERS: list[Listener] = []
 _HEADERS = re.compile(r"(?i)(proxy-)?authorization|x-[\w-]*(token|key)|private-token")
 _FIELDS = re.compile(r"(?i)[\w-]*(assertion|csrf|key|password|secret|token|verifier)(_hint)?|code")
-_SHORTEST = 8
-_SHORTEST_COOKIE = 24
+_MIN_SECRET_LENGTH = 8
+_MIN_COOKIE_LENGTH = 24
 """Shorter cookies are settings."""
-_PLACE = re.compile(r"/|https?://")
+_RETURN_URL = re.compile(r"/|https?://")
 """Matches cookies that hold a return URL, which are not secrets."""
-_LARGEST = 64 * 1024
+_MAX_BODY_BYTES = 64 * 1024
 """Bytes; longer bodies are files, not logins."""
 
 
@@ -37,22 +37,25 @@ def announce(name: str, value: str) -> None:
 def announce_request(headers: Mapping[str, str | bytes], body: object) -> None:
     """Call all listeners with each credential of a request."""
     if LISTENERS:
-        for name, value in (*_of_headers(headers), *_of_body(body)):
-            if len(value) >= _SHORTEST:
+        for name, value in (*_find_header_secrets(headers), *_find_body_secrets(body)):
+            if len(value) >= _MIN_SECRET_LENGTH:
                 announce(name, value)
 
 
-def _of_headers(headers: Mapping[str, str | bytes]) -> Iterator[tuple[str, str]]:
+def _find_header_secrets(headers: Mapping[str, str | bytes]) -> Iterator[tuple[str, str]]:
     for name, value in headers.items():
         text = value.decode("latin-1") if isinstance(value, bytes) else str(value)
         if name.lower() == "cookie":
-            yield from _of_cookies(text)
+            yield from _find_cookie_secrets(text)
         elif _HEADERS.fullmatch(name):
             kind, _, credential = text.rpartition(" ")
-            yield f"the header {name}", _password(credential) if kind.lower() == "basic" else credential
+            yield (
+                f"the header {name}",
+                _decode_basic_password(credential) if kind.lower() == "basic" else credential,
+            )
 
 
-def _password(credential: str) -> str:
+def _decode_basic_password(credential: str) -> str:
     """Return the password in "USER:PASSWORD" in base64."""
     try:
         return b64decode(credential).decode(errors="replace").partition(":")[2]
@@ -60,20 +63,20 @@ def _password(credential: str) -> str:
         return credential
 
 
-def _of_cookies(text: str) -> Iterator[tuple[str, str]]:
+def _find_cookie_secrets(text: str) -> Iterator[tuple[str, str]]:
     try:
         cookies = SimpleCookie(text)
     except CookieError:
         return  # the redactor knows the form of a Cookie header
     for name, cookie in cookies.items():
-        if len(cookie.value) >= _SHORTEST_COOKIE and not _PLACE.match(unquote(cookie.value)):
+        if len(cookie.value) >= _MIN_COOKIE_LENGTH and not _RETURN_URL.match(unquote(cookie.value)):
             yield f"the cookie {name}", cookie.value
 
 
-def _of_body(body: object) -> Iterator[tuple[str, str]]:
+def _find_body_secrets(body: object) -> Iterator[tuple[str, str]]:
     if isinstance(body, str):
         body = body.encode()
-    if not isinstance(body, bytes) or len(body) > _LARGEST:
+    if not isinstance(body, bytes) or len(body) > _MAX_BODY_BYTES:
         return
     fields = parsed(body) or dict(parse_qsl(body.decode(errors="replace")))
     for name, value in fields.items():

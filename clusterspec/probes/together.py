@@ -17,6 +17,6 @@ def at_once(look: Callable[[K], V], places: Iterable[K], *, most: int = 1000) ->
 
     If any calls fail, the exception for the earliest input is raised.
     """
-    asked = tuple(places)
-    with ThreadPoolExecutor(max_workers=min(max(len(asked), 1), most)) as pool:
-        return dict(zip(asked, pool.map(look, asked), strict=True))
+    targets = tuple(places)
+    with ThreadPoolExecutor(max_workers=min(max(len(targets), 1), most)) as pool:
+        return dict(zip(targets, pool.map(look, targets), strict=True))

@@ -41,8 +41,10 @@ class Completed:
     seconds: float = field(default=0.0, compare=False)
 
     def __str__(self) -> str:
-        words = self.stderr.strip() or self.stdout.strip()
-        return f"`{' '.join(self.argv)}` exited with status {self.returncode}" + (f": {words}" if words else "")
+        output = self.stderr.strip() or self.stdout.strip()
+        return f"`{' '.join(self.argv)}` exited with status {self.returncode}" + (
+            f": {output}" if output else ""
+        )
 
 
 class Vantage(Protocol):
@@ -120,17 +122,17 @@ class NamespaceVantage:
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
         """See `Vantage.run`. It uses `nsenter`, because `ip netns exec` remounts /sys."""
-        entered = (*self._prefix(argv), *argv)
-        done = run(self.name, entered, timeout=timeout, stdin=stdin, called=argv)
-        if done.returncode and done.stderr.startswith(("nsenter: ", "env: ")):
-            raise CannotObserve(f"`{' '.join(argv)}`", self.name, done.stderr.strip())
-        return done
+        command = (*self._prefix(argv), *argv)
+        completed = run(self.name, command, timeout=timeout, stdin=stdin, called=argv)
+        if completed.returncode and completed.stderr.startswith(("nsenter: ", "env: ")):
+            raise CannotObserve(f"`{' '.join(argv)}`", self.name, completed.stderr.strip())
+        return completed
 
     def _prefix(self, argv: Sequence[str]) -> tuple[str, ...]:
-        place = _NETNS / self.namespace
+        namespace_path = _NETNS / self.namespace
         if not self.whole:
-            return ("nsenter", f"--net={place}", "--")
-        pid = namespaces.first_process(place)
+            return ("nsenter", f"--net={namespace_path}", "--")
+        pid = namespaces.first_process(namespace_path)
         if pid is None:
             raise CannotObserve(f"`{' '.join(argv)}`", self.name, "the machine is off")
         return ("nsenter", "--target", str(pid), "--all", "--", "env", *_LOGIN_ENVIRONMENT)
@@ -144,10 +146,10 @@ class NamespaceVantage:
         return self._dial(host, port, socket.SOCK_DGRAM, timeout)
 
     def _dial(self, host: str, port: int, kind: socket.SocketKind, timeout: float) -> socket.socket:
-        place = _NETNS / self.namespace
+        namespace_path = _NETNS / self.namespace
         try:
             return namespaces.dial(
-                place, host, port, kind, timeout, nameservers=self.nameservers, cgroup=self.cgroup
+                namespace_path, host, port, kind, timeout, nameservers=self.nameservers, cgroup=self.cgroup
             )
         except namespaces.CannotEnter as error:
             raise CannotObserve(f"{host}:{port}", self.name, f"cannot enter its namespace: {error}") from None
@@ -169,8 +171,10 @@ class ExecVantage:
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
         """See `Vantage.run`. It also raises CannotObserve if the prefix fails."""
         wrapped = relay.wrapped(self.prefix, argv, joined=self.joined)
-        done = run(self.name, wrapped, timeout=timeout, stdin=stdin, called=argv)
-        return replace(done, stderr=relay.unwrapped(done.returncode, done.stderr, argv, self.name))
+        completed = run(self.name, wrapped, timeout=timeout, stdin=stdin, called=argv)
+        return replace(
+            completed, stderr=relay.unwrapped(completed.returncode, completed.stderr, argv, self.name)
+        )
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
         """See `Vantage.dial`."""
@@ -210,14 +214,14 @@ def run(
 
     Raises as `Vantage.run`.
     """
-    with memory.unshared(argv) as words:
-        return _run(vantage, words, timeout, stdin, tuple(called or argv))
+    with memory.unshared(argv) as private_argv:
+        return _run(vantage, private_argv, timeout, stdin, tuple(called or argv))
 
 
 def _run(
     vantage: str, argv: Sequence[str], timeout: float, stdin: bytes | None, called: tuple[str, ...]
 ) -> Completed:
-    began = time.monotonic()
+    started_at = time.monotonic()
     what = f"`{' '.join(called)}`"
     try:
         process = subprocess.Popen(
@@ -234,12 +238,14 @@ def _run(
         try:
             out, err = _collect_output(process, stdin, timeout)
         except BaseException as error:
-            _end(process)
+            _kill_process_group(process)
             if isinstance(error, subprocess.TimeoutExpired):
-                why = f"it timed out after {timeout:g} s"
-                raise CannotObserve(what, vantage, why) from error
+                reason = f"it timed out after {timeout:g} s"
+                raise CannotObserve(what, vantage, reason) from error
             raise
-    return Completed(called, process.returncode, _decoded(out), _decoded(err), time.monotonic() - began)
+    return Completed(
+        called, process.returncode, _decode_output(out), _decode_output(err), time.monotonic() - started_at
+    )
 
 
 def _collect_output(
@@ -263,7 +269,7 @@ def _collect_output(
                 raise
 
 
-def _end(process: subprocess.Popen[bytes]) -> None:
+def _kill_process_group(process: subprocess.Popen[bytes]) -> None:
     # The whole session, because a grandchild may keep the pipes open.
     with contextlib.suppress(ProcessLookupError, PermissionError):
         os.killpg(process.pid, signal.SIGKILL)
@@ -273,5 +279,5 @@ def _end(process: subprocess.Popen[bytes]) -> None:
                 pipe.close()
 
 
-def _decoded(data: bytes) -> str:
+def _decode_output(data: bytes) -> str:
     return data.decode(errors="replace")

@@ -26,9 +26,9 @@ QUIET = 2.0
 """Seconds before a wait reports progress."""
 REPEAT = 5.0
 """The maximum seconds between progress reports. Changes are reported immediately."""
-_CHANGES = 12
+_MAX_CHANGES = 12
 """The maximum number of changes in a report. A longer history keeps its first two and its latest changes."""
-_LONG, _SHARE, _SLOWEST = 600.0, 0.02, 60.0
+_LONG_WAIT_SECONDS, _BACKOFF_FRACTION, _MAX_PAUSE_SECONDS = 600.0, 0.02, 60.0
 """A wait of more than ten minutes pauses for 2 % of the time that it has taken, but at most for a minute."""
 
 
@@ -53,7 +53,11 @@ class Timeouts:
 
     def pause_after(self, elapsed: float) -> float:
         """Return the pause after a false observation. Long waits back off to reduce the load on the target."""
-        return max(self.every, min(elapsed * _SHARE, _SLOWEST)) if self.within > _LONG else self.every
+        return (
+            max(self.every, min(elapsed * _BACKOFF_FRACTION, _MAX_PAUSE_SECONDS))
+            if self.within > _LONG_WAIT_SECONDS
+            else self.every
+        )
 
     def __str__(self) -> str:
         return f"within {self.within:g} s" + (f", and then for {self.hold:g} s" if self.hold else "")
@@ -91,11 +95,11 @@ class Progress(Protocol):
         ...
 
 
-def _silent(expected: str, observed: object, elapsed: float, within: float) -> None:
+def _ignore_progress(expected: str, observed: object, elapsed: float, within: float) -> None:
     """Report no progress."""
 
 
-SILENT: Progress = _silent
+SILENT: Progress = _ignore_progress
 
 
 def never(_value: object) -> str | None:
@@ -138,11 +142,13 @@ class WaitReport:
             lines.append(f"true for at most {self.held:.1f} s of {self.timeouts.hold:g} s")
         elif self.timeouts.hold and len(self.history) > 1:
             lines.append(f"never true, though expected for {self.timeouts.hold:g} s")
-        before = [f"  {seen.at:7.1f} s  {describe(seen.value, 300)}" for seen in self.history[:-1]]
-        if len(before) > _CHANGES:
-            before[2 : 2 - _CHANGES] = [f"        ...  {len(before) - _CHANGES} more changes"]
-        if before:
-            lines += ["before that:", *before]
+        earlier_lines = [f"  {seen.at:7.1f} s  {describe(seen.value, 300)}" for seen in self.history[:-1]]
+        if len(earlier_lines) > _MAX_CHANGES:
+            earlier_lines[2 : 2 - _MAX_CHANGES] = [
+                f"        ...  {len(earlier_lines) - _MAX_CHANGES} more changes"
+            ]
+        if earlier_lines:
+            lines += ["before that:", *earlier_lines]
         return "\n".join(lines)
 
 
@@ -252,36 +258,36 @@ class _Wait:
         abort_if: Callable[[T], str | None],
         abort_unseen: Callable[[CannotObserve], str | None] = never,
     ) -> T:
-        since: float | None = None  # the end of the first observation of this hold
+        hold_start: float | None = None  # the end of the first observation of this hold
         while True:
-            began, refused = self._elapsed(), refusals.watch()
+            started_at, get_refusal = self._elapsed(), refusals.watch()
             try:
                 value = observe()
-            except CannotObserve as unseen:
+            except CannotObserve as error:
                 is_expired = self.deadline.limit <= self._elapsed()
-                self._record(began, unseen)
-                since = None
-                if (reason := refused() or abort_unseen(unseen)) is not None:
-                    raise NeverObserved(self._report(reason)) from None
+                self._record(started_at, error)
+                hold_start = None
+                if (reason := get_refusal() or abort_unseen(error)) is not None:
+                    raise NeverObserved(self._build_report(reason)) from None
             else:
                 is_expired = self.deadline.limit <= self._elapsed()
-                self._record(began, value)
+                self._record(started_at, value)
                 if until(value):
-                    since = self._elapsed() if since is None else since
-                    self.held = max(self.held, began - since)
+                    hold_start = self._elapsed() if hold_start is None else hold_start
+                    self.held = max(self.held, started_at - hold_start)
                     # Written as a sum, like the end of the pause below: a difference may round to less than hold.
-                    if began >= since + self.timeouts.hold or not self.timeouts.hold:
+                    if started_at >= hold_start + self.timeouts.hold or not self.timeouts.hold:
                         return value
                 else:
-                    since = None
-                    reason = refused() or abort_if(value)
+                    hold_start = None
+                    reason = get_refusal() or abort_if(value)
                     if reason is not None:
-                        raise NeverHappened(self._report(reason))
+                        raise NeverHappened(self._build_report(reason))
             # Expiry was checked right after the observation, because a slow `abort_if` can make it out of date.
-            if since is None and is_expired:
-                raise self._failure()
-            self.end = self.deadline.limit if since is None else since + self.timeouts.hold
-            every = self.timeouts.pause_after(self._elapsed()) if since is None else self.timeouts.every
+            if hold_start is None and is_expired:
+                raise self._build_failure()
+            self.end = self.deadline.limit if hold_start is None else hold_start + self.timeouts.hold
+            every = self.timeouts.pause_after(self._elapsed()) if hold_start is None else self.timeouts.every
             self._pause(min(self._elapsed() + every, self.end))
 
     def _elapsed(self) -> float:
@@ -294,9 +300,9 @@ class _Wait:
         else:
             # Equal values may differ in their messages, as findings do; a report needs the latest.
             self.history[-1] = Seen(self.history[-1].at, value)
-        self._progress()
+        self._report_progress()
 
-    def _progress(self) -> None:
+    def _report_progress(self) -> None:
         elapsed, last = self._elapsed(), self.history[-1]
         if elapsed >= QUIET and (len(self.history) > self.reported or elapsed - self.reported_at >= REPEAT):
             self.reported, self.reported_at = len(self.history), elapsed
@@ -309,12 +315,12 @@ class _Wait:
 
     def _pause(self, until: float) -> None:
         """Sleep, and report progress in long pauses."""
-        while (left := until - self._elapsed()) > 0:
+        while (remaining := until - self._elapsed()) > 0:
             due = self.reported_at + REPEAT if self.reported else QUIET
-            self.clock.sleep(max(min(left, due - self._elapsed()), 0.001))
-            self._progress()
+            self.clock.sleep(max(min(remaining, due - self._elapsed()), 0.001))
+            self._report_progress()
 
-    def _report(self, gave_up: str | None = None) -> WaitReport:
+    def _build_report(self, gave_up: str | None = None) -> WaitReport:
         return WaitReport(
             self.expected,
             self.timeouts,
@@ -325,7 +331,7 @@ class _Wait:
             gave_up,
         )
 
-    def _failure(self) -> NeverHappened | NeverObserved:
-        unseen = isinstance(self.history[-1].value, CannotObserve)
-        report = replace(self._report(), overload=self.deadline.record_expiry())
-        return NeverObserved(report) if unseen else NeverHappened(report)
+    def _build_failure(self) -> NeverHappened | NeverObserved:
+        is_unobserved = isinstance(self.history[-1].value, CannotObserve)
+        report = replace(self._build_report(), overload=self.deadline.record_expiry())
+        return NeverObserved(report) if is_unobserved else NeverHappened(report)

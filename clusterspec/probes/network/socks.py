@@ -47,25 +47,25 @@ class Proxied:
         proxy = urlsplit(self.url)
         sock = self.place.dial(proxy.hostname or "", proxy.port or _PORT, timeout=timeout)
         try:
-            if why := _greet(sock, unquote(proxy.username or ""), unquote(proxy.password or "")) or _connect(
-                sock, host, port
-            ):
-                raise CannotObserve(f"{host}:{port}", self.name, f"the proxy {proxy.hostname} {why}")  # noqa: TRY301
+            if reason := _authenticate(
+                sock, unquote(proxy.username or ""), unquote(proxy.password or "")
+            ) or _connect(sock, host, port):
+                raise CannotObserve(f"{host}:{port}", self.name, f"the proxy {proxy.hostname} {reason}")  # noqa: TRY301
         except BaseException:
             sock.close()
             raise
         return sock
 
 
-def _greet(sock: socket.socket, user: str, password: str) -> str:
+def _authenticate(sock: socket.socket, user: str, password: str) -> str:
     """Return why the proxy does not accept us; "" if it does."""
-    sock.sendall(bytes([_VERSION]) + _counted(bytes([_OPEN, _PASSWORD] if user else [_OPEN])))
-    version, method = _received(sock, 2)
+    sock.sendall(bytes([_VERSION]) + _prefix_with_length(bytes([_OPEN, _PASSWORD] if user else [_OPEN])))
+    version, method = _receive_exactly(sock, 2)
     if version != _VERSION:
         return "does not speak SOCKS5"
     if method == _PASSWORD and user:
-        sock.sendall(b"\1" + _counted(user.encode()) + _counted(password.encode()))
-        return "refuses the password" if _received(sock, 2)[1] else ""
+        sock.sendall(b"\1" + _prefix_with_length(user.encode()) + _prefix_with_length(password.encode()))
+        return "refuses the password" if _receive_exactly(sock, 2)[1] else ""
     return "" if method == _OPEN else "requires authentication"
 
 
@@ -75,25 +75,25 @@ def _connect(sock: socket.socket, host: str, port: int) -> str:
         packed = ip_address(host).packed
         address = bytes(kind for kind, size in _ADDRESS_BYTES.items() if size == len(packed)) + packed
     except ValueError:
-        address = b"\3" + _counted(host.encode("idna"))
+        address = b"\3" + _prefix_with_length(host.encode("idna"))
     sock.sendall(bytes([_VERSION, 1, 0]) + address + port.to_bytes(2))
-    _, reply, _, kind = _received(sock, 4)
+    _, reply, _, kind = _receive_exactly(sock, 4)
     if reply in _FAILURES:
         raise OSError(_FAILURES[reply], os.strerror(_FAILURES[reply]))
     if reply:
         return f"does not connect to it (SOCKS reply {reply})"
-    _received(sock, (_ADDRESS_BYTES.get(kind) or _received(sock, 1)[0]) + 2)
+    _receive_exactly(sock, (_ADDRESS_BYTES.get(kind) or _receive_exactly(sock, 1)[0]) + 2)
     return ""
 
 
-def _counted(data: bytes) -> bytes:
+def _prefix_with_length(data: bytes) -> bytes:
     return bytes([len(data[:255])]) + data[:255]
 
 
-def _received(sock: socket.socket, size: int) -> bytes:
+def _receive_exactly(sock: socket.socket, size: int) -> bytes:
     data = b""
     while len(data) < size:
-        if not (piece := sock.recv(size - len(data))):
+        if not (chunk := sock.recv(size - len(data))):
             raise ConnectionResetError(errno.ECONNRESET, "the proxy closed the connection")
-        data += piece
+        data += chunk
     return data

@@ -27,7 +27,7 @@ class Connected:
 
 def connect(vantage: Vantage, host: str, port: int, timeout: float = 5.0) -> Connected | NetworkFailure:
     """Open a connection and close it, in `timeout` seconds. Raises CannotObserve as `Vantage.dial`."""
-    began = time.monotonic()
+    started_at = time.monotonic()
     try:
         vantage.dial(host, port, timeout=timeout).close()
     except OSError as error:
@@ -35,4 +35,4 @@ def connect(vantage: Vantage, host: str, port: int, timeout: float = 5.0) -> Con
         if failure is None:
             raise
         return failure
-    return Connected(time.monotonic() - began)
+    return Connected(time.monotonic() - started_at)

@@ -50,13 +50,13 @@ POD_CANNOT_RESOLVE = Rule(
 )
 
 
-_SILENT_SECONDS, _MOST_SECONDS = 10, 60.0
+_SILENT_SECONDS, _COMMAND_SECONDS = 10, 60.0
 _WRITES = 'head -c "$1" /dev/zero > /tmp/www/large'
 _DOWNLOADS = 'for file in index.html large; do timeout {seconds:.0f} wget -q -O - "$1/$file" | wc -c; done'
 _WITHOUT_ADDRESS = "bad address"
 """BusyBox's error message for a hostname that does not resolve."""
 _ALL_NODES = Ref("PodNetwork", "", "of all nodes")
-_OF_ALL_NODES = (
+_ALL_NODES_ADVICE = (
     "Connect to the server from a node. If that fails too, check the server and the route to it; "
     "if it works, check pod masquerading and the egress policies."
 )
@@ -68,9 +68,9 @@ Lookups = Mapping[str, Lookup | NetworkFailure]
 def offer(pods: Mapping[str, Vantage], size: int) -> None:
     """Make each test pod serve a file of `size` bytes. pods: by node. Raises CannotObserve."""
     written = at_once(lambda node: pods[node].run(["sh", "-c", _WRITES, "sh", str(size)]), pods)
-    for node, done in written.items():
-        if done.returncode:
-            raise CannotObserve("a large response", pods[node].name, done.stderr.strip())
+    for node, process in written.items():
+        if process.returncode:
+            raise CannotObserve("a large response", pods[node].name, process.stderr.strip())
 
 
 def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int) -> Iterator[Finding]:
@@ -79,26 +79,28 @@ def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int
     `pods` and `addresses` are keyed by node.
     """
     nodes = sorted(pods)
-    following = dict(zip(nodes, (*nodes[1:], nodes[0]), strict=True))
+    next_node = dict(zip(nodes, (*nodes[1:], nodes[0]), strict=True))
 
     def sizes(node: str) -> list[str]:
-        address = addresses[following[node]]
+        address = addresses[next_node[node]]
         origin = f"http://{f'[{address}]' if ':' in address else address}:{PORT}"
         script = _DOWNLOADS.format(seconds=deadlines.scale_timeout(_SILENT_SECONDS))
-        return pods[node].run(["sh", "-c", script, "sh", origin], timeout=_MOST_SECONDS).stdout.split()
+        return pods[node].run(["sh", "-c", script, "sh", origin], timeout=_COMMAND_SECONDS).stdout.split()
 
-    found: dict[str, Finding] = {}
+    findings: dict[str, Finding] = {}
     for node, received in at_once(sizes, nodes).items():
         if len(received) != 2:  # noqa: PLR2004 - the small file and the large one
             raise CannotObserve("a download", pods[node].name, "its shell printed no sizes")
         small, large = map(int, received)
         if not small:
-            said = f"its pod gets no response from the pod on {following[node]}"
-            found[node] = Finding.of(POD_UNREACHABLE, Ref("Node", "", node), said)
+            message = f"its pod gets no response from the pod on {next_node[node]}"
+            findings[node] = Finding.of(POD_UNREACHABLE, Ref("Node", "", node), message)
         elif large != size:
-            said = f"its pod gets a small response from {following[node]}, but only {large} of {size} bytes"
-            found[node] = Finding.of(LARGE_PACKETS_LOST, Ref("Node", "", node), said)
-    yield from _folded(found, pods)
+            message = (
+                f"its pod gets a small response from {next_node[node]}, but only {large} of {size} bytes"
+            )
+            findings[node] = Finding.of(LARGE_PACKETS_LOST, Ref("Node", "", node), message)
+    yield from _merge_common_failure(findings, pods)
 
 
 def shut_in(
@@ -106,38 +108,40 @@ def shut_in(
 ) -> Iterator[Finding]:
     """Yield each node whose pod cannot connect to a server. lookups: each pod's DNS result for the host."""
     seconds = deadlines.scale_timeout(_SILENT_SECONDS)
-    connects = ["sh", "-c", f'nc -w {seconds:.0f} "$1" "$2" </dev/null', "sh", host, str(port)]
-    nameless, found = _nameless(lookups or {}, host), dict[str, Finding]()
-    for node, done in at_once(lambda node: pods[node].run(connects, timeout=_MOST_SECONDS), pods).items():
-        if done.returncode:
-            said = f"its pod cannot connect to {host}:{port}: {done.stderr.strip() or 'no answer'}"
+    connect_command = ["sh", "-c", f'nc -w {seconds:.0f} "$1" "$2" </dev/null', "sh", host, str(port)]
+    dns_failures, findings = _collect_dns_failures(lookups or {}, host), dict[str, Finding]()
+    for node, process in at_once(
+        lambda node: pods[node].run(connect_command, timeout=_COMMAND_SECONDS), pods
+    ).items():
+        if process.returncode:
+            message = f"its pod cannot connect to {host}:{port}: {process.stderr.strip() or 'no answer'}"
             # The lookups go by TCP, and may fail where the pod's own program gets its address by UDP.
-            unnamed = nameless.get(node) if _WITHOUT_ADDRESS in done.stderr else None
-            found[node] = unnamed or Finding.of(NO_EGRESS, Ref("Node", "", node), said)
-    for finding in _folded(found, pods):
+            dns_failure = dns_failures.get(node) if _WITHOUT_ADDRESS in process.stderr else None
+            findings[node] = dns_failure or Finding.of(NO_EGRESS, Ref("Node", "", node), message)
+    for finding in _merge_common_failure(findings, pods):
         is_common = finding.object == _ALL_NODES and finding.rule is NO_EGRESS
-        yield replace(finding, remediation=_OF_ALL_NODES) if is_common else finding
+        yield replace(finding, remediation=_ALL_NODES_ADVICE) if is_common else finding
 
 
 def unresolved(lookups: Lookups, host: str) -> Iterator[Finding]:
     """Yield each node whose pod could not resolve a hostname."""
-    yield from _folded(_nameless(lookups, host), lookups)
+    yield from _merge_common_failure(_collect_dns_failures(lookups, host), lookups)
 
 
-def _nameless(lookups: Lookups, host: str) -> dict[str, Finding]:
+def _collect_dns_failures(lookups: Lookups, host: str) -> dict[str, Finding]:
     return {
         node: Finding.of(
-            POD_CANNOT_RESOLVE, Ref("Node", "", node), f"its pod cannot resolve {host} ({found})"
+            POD_CANNOT_RESOLVE, Ref("Node", "", node), f"its pod cannot resolve {host} ({lookup})"
         )
-        for node, found in lookups.items()
-        if not isinstance(found, Lookup) or not found.addresses
+        for node, lookup in lookups.items()
+        if not isinstance(lookup, Lookup) or not lookup.addresses
     }
 
 
-def _folded(found: Mapping[str, Finding], nodes: Collection[str]) -> Iterable[Finding]:
+def _merge_common_failure(findings: Mapping[str, Finding], nodes: Collection[str]) -> Iterable[Finding]:
     """Return the findings per node, or one finding for the pod network if all nodes fail in the same way."""
-    if len(found) < max(len(nodes), 2) or len({finding.rule for finding in found.values()}) > 1:
-        return found.values()
-    node, first = min(found.items())
-    said = f"all {len(found)} nodes fail in the same way as {node}: {first.message}"
-    return [replace(first, object=_ALL_NODES, message=said)]
+    if len(findings) < max(len(nodes), 2) or len({finding.rule for finding in findings.values()}) > 1:
+        return findings.values()
+    node, first = min(findings.items())
+    message = f"all {len(findings)} nodes fail in the same way as {node}: {first.message}"
+    return [replace(first, object=_ALL_NODES, message=message)]

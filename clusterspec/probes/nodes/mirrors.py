@@ -38,7 +38,7 @@ class Mirror:
     @property
     def hosts(self) -> tuple[str, ...]:
         """The host names of the endpoints."""
-        return tuple(urlsplit(each).hostname or "" for each in self.endpoints)
+        return tuple(urlsplit(endpoint).hostname or "" for endpoint in self.endpoints)
 
     def __str__(self) -> str:
         return f"{self.registry} by {', then '.join(self.endpoints) or 'nothing'}"
@@ -49,29 +49,29 @@ def mirrors(node: Vantage, timeout: float = 30.0) -> tuple[Mirror, ...]:
 
     node: a vantage point that sees the node's processes. timeout: in seconds.
     """
-    done = node.run(["/bin/sh", "-c", _SCRIPT], timeout=timeout)
-    if done.returncode:
-        raise CannotObserve("the mirrors", node.name, str(done))
+    process = node.run(["/bin/sh", "-c", _SCRIPT], timeout=timeout)
+    if process.returncode:
+        raise CannotObserve("the mirrors", node.name, str(process))
     try:
-        return parse(done.stdout)
+        return parse(process.stdout)
     except ValueError as error:
         raise CannotObserve("the mirrors", node.name, str(error)) from error
 
 
 def parse(text: str) -> tuple[Mirror, ...]:
     """Parse the output of the script. Raises ValueError for invalid TOML, and for other text."""
-    found: list[Mirror] = []
-    before, *files = text.split(f"{_MARK} ")
-    if before.strip():
-        raise ValueError(f"not a file of mirrors: {before[:100]!r}")
-    for each in files:
-        file, _, content = each.partition("\n")
+    registry_mirrors: list[Mirror] = []
+    preamble, *files = text.split(f"{_MARK} ")
+    if preamble.strip():
+        raise ValueError(f"not a file of mirrors: {preamble[:100]!r}")
+    for section in files:
+        file, _, content = section.partition("\n")
         registry = PurePosixPath(file).parent.name
-        found.append(Mirror(registry, _endpoints(registry, tomllib.loads(content))))
-    return tuple(sorted(found, key=lambda mirror: mirror.registry))
+        registry_mirrors.append(Mirror(registry, _list_endpoints(registry, tomllib.loads(content))))
+    return tuple(sorted(registry_mirrors, key=lambda mirror: mirror.registry))
 
 
-def _endpoints(registry: str, hosts: dict[str, Any]) -> tuple[str, ...]:
+def _list_endpoints(registry: str, hosts: dict[str, Any]) -> tuple[str, ...]:
     """Return the hosts in the file's order, and last the server, which defaults to the registry itself."""
-    named = list(cast("dict[str, Any]", hosts.get("host") or {}))
-    return (*named, str(hosts.get("server") or f"https://{registry}"))
+    mirror_hosts = list(cast("dict[str, Any]", hosts.get("host") or {}))
+    return (*mirror_hosts, str(hosts.get("server") or f"https://{registry}"))

@@ -50,7 +50,7 @@ _ADDRESS = re.compile(r"^\d+: (\S+?)(?:@\S*)? +inet6? (\S+)", re.MULTILINE)
 _COMMAND = re.compile(r"\?command=[^\s\"]*")
 """The API server quotes the whole script in a URL, before the reason for which it cannot reach the kubelet."""
 _OK = 200
-_CHANGES = 3.0
+_DATE_CHANGE_SECONDS = 3.0
 """Seconds within which a `Date` header must change."""
 
 
@@ -66,8 +66,8 @@ class Interface:
     @property
     def ipv4(self) -> tuple[str, ...]:
         """The IPv4 addresses without prefix length."""
-        found = (ip_interface(address) for address in self.addresses)
-        return tuple(str(one.ip) for one in found if isinstance(one, IPv4Interface))
+        parsed_addresses = (ip_interface(address) for address in self.addresses)
+        return tuple(str(parsed.ip) for parsed in parsed_addresses if isinstance(parsed, IPv4Interface))
 
     def __str__(self) -> str:
         addresses = ", ".join(self.addresses) or "no address"
@@ -96,8 +96,8 @@ class _PodBackend(KubectlBackend):
 
     def run_local(self, command: str, *args: str) -> CommandResult:
         vantage, kubectl, timeout = self._through
-        words = shlex.join(kubectl) + self.quote(command, *args).removeprefix("kubectl")
-        return _run(self, vantage, words, timeout)
+        command_line = shlex.join(kubectl) + self.quote(command, *args).removeprefix("kubectl")
+        return _run(self, vantage, command_line, timeout)
 
 
 class _ShellBackend(BaseBackend):
@@ -126,14 +126,16 @@ def pod_host(
 ) -> Host:
     """Return a testinfra host for the node of a probe pod. timeout: seconds for each command."""
     # Testinfra's own argument for the kubeconfig quotes the path twice.
-    words = (kubectl, f"--kubeconfig={kubeconfig}")
+    kubectl_argv = (kubectl, f"--kubeconfig={kubeconfig}")
     rights.need_exec(namespace)
-    return _host(_PodBackend(vantage, words, timeout, pod, namespace=namespace, container=container))
+    return _create_host(
+        _PodBackend(vantage, kubectl_argv, timeout, pod, namespace=namespace, container=container)
+    )
 
 
 def shell_host(vantage: Vantage, *, timeout: float = 20.0) -> Host:
     """Return a testinfra host for a vantage point with a shell. timeout: seconds for each command."""
-    return _host(_ShellBackend(vantage, timeout))
+    return _create_host(_ShellBackend(vantage, timeout))
 
 
 def interfaces(host: Host) -> tuple[Interface, ...]:
@@ -144,20 +146,22 @@ def interfaces(host: Host) -> tuple[Interface, ...]:
 
     """
     what = "the network interfaces"
-    text = _output(host, what, "ip -o link show && ip -o addr show")
+    text = _run_script(host, what, "ip -o link show && ip -o addr show")
     addresses = _ADDRESS.findall(text)
-    found = [
+    node_interfaces = [
         Interface(
             name=name,
-            addresses=tuple(sorted((one for owner, one in addresses if owner == name), key=_v4_first)),
+            addresses=tuple(
+                sorted((address for owner, address in addresses if owner == name), key=_v4_first)
+            ),
             mtu=int(mtu),
             up="UP" in flags.split(","),
         )
         for name, flags, mtu in _LINK.findall(text)
     ]
-    if not found:
-        raise CannotObserve(what, _name(host), f"`ip` lists none: {text[:100]!r}")
-    return tuple(sorted(found, key=lambda interface: interface.name))
+    if not node_interfaces:
+        raise CannotObserve(what, _describe_host(host), f"`ip` lists none: {text[:100]!r}")
+    return tuple(sorted(node_interfaces, key=lambda interface: interface.name))
 
 
 def clock(api: Api, name: str) -> ClockOffset:
@@ -169,23 +173,23 @@ def clock(api: Api, name: str) -> ClockOffset:
         CannotObserve: the kubelet did not answer through the API, or its `Date` header did not change.
 
     """
-    until = time.time() + _CHANGES
-    before, latest = _tick(api, name), float("inf")
-    while before.ended < until:
-        now = _tick(api, name)
+    deadline = time.time() + _DATE_CHANGE_SECONDS
+    previous, latest = _sample_clock(api, name), float("inf")
+    while previous.ended < deadline:
+        sample = _sample_clock(api, name)
         # The header has whole seconds: the node's time was less than the next one, and is at least this one.
-        latest = min(latest, before.shown + 1 - before.began)
-        if now.shown > before.shown:
-            earliest = now.shown - now.ended
+        latest = min(latest, previous.shown + 1 - previous.began)
+        if sample.shown > previous.shown:
+            earliest = sample.shown - sample.ended
             return ClockOffset((earliest + latest) / 2, abs(latest - earliest) / 2)
-        before = now
+        previous = sample
     raise CannotObserve(f"the clock of {name}", api.vantage.name, "its Date header does not change")
 
 
 def rough_clock(api: Api, name: str) -> ClockOffset:
     """Estimate a node's clock offset from one request, with over 0.5 s of uncertainty. Raises as `clock`."""
-    now = _tick(api, name)
-    earliest, latest = now.shown - now.ended, now.shown + 1 - now.began
+    sample = _sample_clock(api, name)
+    earliest, latest = sample.shown - sample.ended, sample.shown + 1 - sample.began
     return ClockOffset((earliest + latest) / 2, (latest - earliest) / 2)
 
 
@@ -197,10 +201,10 @@ def unsafe_sysctls(api: Api, name: str) -> frozenset[str]:
 
     """
     what = f"the configuration of the kubelet on {name}"
-    found = api.get(what, f"/api/v1/nodes/{name}/proxy/configz") or {}
-    if "kubeletconfig" not in found:
-        raise CannotObserve(what, api.vantage.name, f"the response has {', '.join(found) or 'nothing'}")
-    return frozenset(part(found, "kubeletconfig").get("allowedUnsafeSysctls") or ())
+    config = api.get(what, f"/api/v1/nodes/{name}/proxy/configz") or {}
+    if "kubeletconfig" not in config:
+        raise CannotObserve(what, api.vantage.name, f"the response has {', '.join(config) or 'nothing'}")
+    return frozenset(part(config, "kubeletconfig").get("allowedUnsafeSysctls") or ())
 
 
 def services(
@@ -221,15 +225,15 @@ def services(
     what = f"the services of {node or 'the node'}"
     now = datetime.now(UTC)
     if dialect == "s6":
-        found = s6.parse(_output(host, what, s6.SCRIPT), now)
+        node_services = s6.parse(_run_script(host, what, s6.SCRIPT), now)
     else:
         try:
-            found = talos.parse(_output(host, what, talos.command(node, talosconfig)), now)
+            node_services = talos.parse(_run_script(host, what, talos.command(node, talosconfig)), now)
         except ValueError as error:
-            raise CannotObserve(what, _name(host), str(error)) from error
-    if not found:
-        raise CannotObserve(what, _name(host), "its init lists none")
-    return found
+            raise CannotObserve(what, _describe_host(host), str(error)) from error
+    if not node_services:
+        raise CannotObserve(what, _describe_host(host), "its init lists none")
+    return node_services
 
 
 class _Tick(NamedTuple):
@@ -240,13 +244,13 @@ class _Tick(NamedTuple):
     ended: float
 
 
-def _tick(api: Api, name: str) -> _Tick:
+def _sample_clock(api: Api, name: str) -> _Tick:
     what, began = f"the clock of {name}", time.time()
     reply = api.request("GET", f"/api/v1/nodes/{name}/proxy/healthz", what=what)
     ended = time.time()
     if isinstance(reply, NetworkFailure) or reply.status != _OK or reply.data != b"ok":
-        because = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)
-        raise CannotObserve(what, api.vantage.name, because)
+        reason = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)
+        raise CannotObserve(what, api.vantage.name, reason)
     try:
         return _Tick(parsedate_to_datetime(reply.headers.get("Date", "")).timestamp(), began, ended)
     except ValueError:
@@ -258,31 +262,33 @@ def _v4_first(address: str) -> tuple[int, Any]:
     return parsed.version, parsed
 
 
-def _host(backend: BaseBackend) -> Host:
+def _create_host(backend: BaseBackend) -> Host:
     host = Host(backend)
     backend.set_host(host)
     return host
 
 
 def _run(backend: BaseBackend, vantage: Vantage, command: str, timeout: float) -> CommandResult:
-    done = vantage.run(("/bin/sh", "-c", command), timeout=timeout)
-    return backend.result(done.returncode, command.encode(), done.stdout, done.stderr)
+    process = vantage.run(("/bin/sh", "-c", command), timeout=timeout)
+    return backend.result(process.returncode, command.encode(), process.stdout, process.stderr)
 
 
-def _name(host: Host) -> str:
+def _describe_host(host: Host) -> str:
     return f"{host.backend.get_connection_type()}://{host.backend.get_hostname()}"
 
 
-def _output(host: Host, what: str, script: str) -> str:
+def _run_script(host: Host, what: str, script: str) -> str:
     """Return the output of a script. Raises CannotObserve if it failed.
 
     The last line proves that the script ran to its end; without it, the exit code is that of kubectl or ssh.
     """
-    done = host.run(f"({script}\n); code=$?; echo; echo {_END} $code")
-    text, mark, code = done.stdout.rpartition(_END)
+    process = host.run(f"({script}\n); code=$?; echo; echo {_END} $code")
+    text, mark, code = process.stdout.rpartition(_END)
     if not mark:
-        said = _COMMAND.sub("", done.stderr.strip())
-        raise CannotObserve(what, _name(host), said or f"exit code {done.rc} without output")
+        stderr = _COMMAND.sub("", process.stderr.strip())
+        raise CannotObserve(what, _describe_host(host), stderr or f"exit code {process.rc} without output")
     if int(code):
-        raise CannotObserve(what, _name(host), f"{text}{done.stderr}".strip() or f"exit code {int(code)}")
+        raise CannotObserve(
+            what, _describe_host(host), f"{text}{process.stderr}".strip() or f"exit code {int(code)}"
+        )
     return text

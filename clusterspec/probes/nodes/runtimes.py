@@ -14,21 +14,21 @@ if TYPE_CHECKING:
 
 def classes(api: Api) -> dict[str, str]:
     """Return the handler of each RuntimeClass, by its name. Raises CannotObserve."""
-    found = api.list("the RuntimeClasses", "/apis/node.k8s.io/v1/runtimeclasses")
-    return {each["metadata"]["name"]: each["handler"] for each in found}
+    runtime_classes = api.list("the RuntimeClasses", "/apis/node.k8s.io/v1/runtimeclasses")
+    return {runtime_class["metadata"]["name"]: runtime_class["handler"] for runtime_class in runtime_classes}
 
 
 def kernel_of_node(api: Api, name: str) -> str:
     """Return the release of the kernel that a kubelet reports. Raises CannotObserve."""
-    found = api.get(f"the Node {name}", f"/api/v1/nodes/{name}")
-    if release := part(found or {}, "status", "nodeInfo").get("kernelVersion"):
+    node = api.get(f"the Node {name}", f"/api/v1/nodes/{name}")
+    if release := part(node or {}, "status", "nodeInfo").get("kernelVersion"):
         return str(release)
     raise CannotObserve(f"the kernel of {name}", api.vantage.name, "the Node reports none")
 
 
 def kernel_at(place: Vantage) -> str:
     """Return the release of the kernel that a program sees there. Raises CannotObserve."""
-    done = place.run(["uname", "-r"])
-    if done.returncode or not done.stdout.strip():
-        raise CannotObserve("the kernel", place.name, str(done))
-    return done.stdout.strip()
+    process = place.run(["uname", "-r"])
+    if process.returncode or not process.stdout.strip():
+        raise CannotObserve("the kernel", place.name, str(process))
+    return process.stdout.strip()

@@ -32,23 +32,26 @@ _STATE = re.compile(r"^(true|false) (true|false) (true|false) (-?\d+) (\S+) (\d+
 
 def parse(text: str, now: datetime) -> tuple[NodeService, ...]:
     """Return the services, sorted by name, from the script's output at the time `now` (UTC)."""
-    found = [_service(one["name"], one["state"], int(one["deaths"]), now) for one in _SERVICE.finditer(text)]
-    return tuple(sorted(found, key=lambda service: service.name))
+    services = [
+        _parse_service(match["name"], match["state"], int(match["deaths"]), now)
+        for match in _SERVICE.finditer(text)
+    ]
+    return tuple(sorted(services, key=lambda service: service.name))
 
 
-def _service(name: str, state: str, deaths: int, now: datetime) -> NodeService:
-    found = _STATE.match(state)
-    if found is None:
+def _parse_service(name: str, state: str, deaths: int, now: datetime) -> NodeService:
+    match = _STATE.match(state)
+    if match is None:
         # Without s6-supervise it would not be restarted.
         return NodeService(name, ServiceState.FAILED, None, deaths, state)
-    up, wanted, paused = (word == "true" for word in found.group(1, 2, 3))
-    exit_code, died_of = int(found[4]), found[5]
-    words = "" if up else f"killed by {died_of}" if died_of != "NA" else f"exit code {exit_code}"
-    by_order = died_of in {"SIGTERM", "NA"} and exit_code <= 0  # -1 where a signal ended it
+    up, wanted, paused = (word == "true" for word in match.group(1, 2, 3))
+    exit_code, signal_name = int(match[4]), match[5]
+    detail = "" if up else f"killed by {signal_name}" if signal_name != "NA" else f"exit code {exit_code}"
+    stopped_on_request = signal_name in {"SIGTERM", "NA"} and exit_code <= 0  # -1 where a signal ended it
     if up:
         kind = ServiceState.PAUSED if paused else ServiceState.RUNNING if wanted else ServiceState.STOPPING
-    elif wanted or not by_order:
+    elif wanted or not stopped_on_request:
         kind = ServiceState.FAILED
     else:
         kind = ServiceState.STOPPED
-    return NodeService(name, kind, now - timedelta(seconds=int(found[6])), deaths, words)
+    return NodeService(name, kind, now - timedelta(seconds=int(match[6])), deaths, detail)

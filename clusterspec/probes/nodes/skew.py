@@ -10,7 +10,10 @@ _VERSION = re.compile(r"v?(\d+)\.(\d+)")
 
 def supports(server: str, kubelet: str) -> bool:
     """Return whether a kubelet is no newer than the server, and at most three minor versions older."""
-    ours, its = _VERSION.match(server), _VERSION.match(kubelet)
-    if ours is None or its is None:
+    server_version, kubelet_version = _VERSION.match(server), _VERSION.match(kubelet)
+    if server_version is None or kubelet_version is None:
         return False
-    return ours[1] == its[1] and 0 <= int(ours[2]) - int(its[2]) <= _OLDER_MINORS
+    return (
+        server_version[1] == kubelet_version[1]
+        and 0 <= int(server_version[2]) - int(kubelet_version[2]) <= _OLDER_MINORS
+    )

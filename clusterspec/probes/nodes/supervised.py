@@ -43,6 +43,6 @@ class NodeService:
 
     def __str__(self) -> str:
         since = f" since {self.since:%H:%M:%S}" if self.since else ""
-        again = f", died {self.restarts} times" if self.restarts else ""
-        why = f" ({self.detail})" if self.detail and not self.well else ""
-        return f"{self.name} {self.state}{since}{again}{why}"
+        restart_note = f", died {self.restarts} times" if self.restarts else ""
+        detail = f" ({self.detail})" if self.detail and not self.well else ""
+        return f"{self.name} {self.state}{since}{restart_note}{detail}"

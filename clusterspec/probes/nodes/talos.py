@@ -47,7 +47,7 @@ _COLUMN = re.compile(r"\S+(?: \S+)*")
 _STATUS = ("MEMBER", "LEADER", "LEARNER", "ERRORS")
 _MEMBERS = ("ID", "HOSTNAME", "PEER URLS", "CLIENT URLS", "LEARNER")
 _ALARMS = ("MEMBER", "ALARM")
-_OF_ETCD = re.compile(
+_ETCD_ERROR = re.compile(
     r"rpc error: code = (?!PermissionDenied|Unauthenticated)\w+ desc = (?!connection error)(.+)"
 )
 """Matches errors from the node's etcd, but not authentication or connection errors."""
@@ -55,10 +55,10 @@ _OF_ETCD = re.compile(
 
 def command(node: str, talosconfig: Path | None = None) -> str:
     """Return the command that lists the services of the node with this address."""
-    return shlex.join([*_talosctl(node, talosconfig), "services"])
+    return shlex.join([*_build_talosctl_argv(node, talosconfig), "services"])
 
 
-def _talosctl(node: str, talosconfig: Path | None) -> list[str]:
+def _build_talosctl_argv(node: str, talosconfig: Path | None) -> list[str]:
     config = [] if talosconfig is None else ["--talosconfig", str(talosconfig)]
     return ["talosctl", *config, "--nodes", node]
 
@@ -84,16 +84,16 @@ def parse(text: str, now: datetime) -> tuple[NodeService, ...]:
             rows[-1] = (*rows[-1][:-1], f"{rows[-1][-1]} {line.strip()}")
         elif line.strip():
             raise ValueError(f"not a row of services: {line!r}")
-    return tuple(sorted((_service(row, now) for row in rows), key=lambda service: service.name))
+    return tuple(sorted((_parse_service(row, now) for row in rows), key=lambda service: service.name))
 
 
-def _service(row: tuple[str, ...], now: datetime) -> NodeService:
-    _node, name, word, health, changed, event = row
-    state = _STATES.get(word, ServiceState.UNKNOWN)
+def _parse_service(row: tuple[str, ...], now: datetime) -> NodeService:
+    _node, name, state_name, health, changed, event = row
+    state = _STATES.get(state_name, ServiceState.UNKNOWN)
     if state is ServiceState.RUNNING and health == "Fail":
         state = ServiceState.UNHEALTHY
     ago = durations.parse_go(changed.removesuffix(" ago").removeprefix("-"))
-    detail = event.strip() if word in _STATES else f"{word}: {event.strip()}"
+    detail = event.strip() if state_name in _STATES else f"{state_name}: {event.strip()}"
     return NodeService(name, state, None if ago is None else now - timedelta(seconds=ago), None, detail)
 
 
@@ -101,12 +101,12 @@ def dns_servers(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
 ) -> tuple[str, ...]:
     """Return the resolvers of a node; with host DNS its resolv.conf has only 127.0.0.53. Raises CannotObserve."""
-    done = vantage.run(
-        [*_talosctl(node, talosconfig), "get", "resolvers", "--output", "json"], timeout=timeout
+    process = vantage.run(
+        [*_build_talosctl_argv(node, talosconfig), "get", "resolvers", "--output", "json"], timeout=timeout
     )
-    spec = part(parsed(done.stdout.encode()) or {}, "spec")
-    if done.returncode or "dnsServers" not in spec:
-        raise CannotObserve(f"the resolvers of {node}", vantage.name, str(done))
+    spec = part(parsed(process.stdout.encode()) or {}, "spec")
+    if process.returncode or "dnsServers" not in spec:
+        raise CannotObserve(f"the resolvers of {node}", vantage.name, str(process))
     return tuple(map(str, spec["dnsServers"] or ()))
 
 
@@ -114,11 +114,11 @@ def extensions(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
 ) -> tuple[str, ...]:
     """Return the names of a node's system extensions. Raises CannotObserve."""
-    words = ("get", "extensions", "--output", "jsonpath={.spec.metadata.name}")
-    done = vantage.run([*_talosctl(node, talosconfig), *words], timeout=timeout)
-    if done.returncode:
-        raise CannotObserve(f"the extensions of {node}", vantage.name, str(done))
-    return tuple(done.stdout.split())
+    arguments = ("get", "extensions", "--output", "jsonpath={.spec.metadata.name}")
+    process = vantage.run([*_build_talosctl_argv(node, talosconfig), *arguments], timeout=timeout)
+    if process.returncode:
+        raise CannotObserve(f"the extensions of {node}", vantage.name, str(process))
+    return tuple(process.stdout.split())
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,40 +140,40 @@ def etcd_status(
         CannotObserve: as `_etcd`.
 
     """
-    rows = _etcd(vantage, node, talosconfig, ("status",), _STATUS, timeout)
+    rows = _query_etcd(vantage, node, talosconfig, ("status",), _STATUS, timeout)
     if isinstance(rows, NetworkFailure):
         return rows
     if not rows:
         return Malformed("talosctl prints no status")
     row = rows[0]
     return Status(
-        member=_id(row["MEMBER"]),
-        leader=_id(row["LEADER"]),
+        member=_normalize_id(row["MEMBER"]),
+        leader=_normalize_id(row["LEADER"]),
         # The column is new in Talos 1.11.
         version=row.get("PROTOCOL") or "of an unknown version",
         learner=row["LEARNER"] == "true",
-        errors=tuple(each.strip() for each in row["ERRORS"].split(",") if each.strip()),
+        errors=tuple(error.strip() for error in row["ERRORS"].split(",") if error.strip()),
         raft_term=int(row.get("RAFT TERM") or 0),
-        database_bytes=_bytes(row.get("DB SIZE", "")),
+        database_bytes=_parse_size(row.get("DB SIZE", "")),
     )
 
 
-def _bytes(written: str) -> int:
+def _parse_size(size: str) -> int:
     """Read a size such as "45 MB"; 0 for anything else."""
-    found = re.fullmatch(r"([\d.]+) ([kMG]?)B", written)
-    return round(float(found[1]) * 1000 ** ("", "k", "M", "G").index(found[2])) if found else 0
+    match = re.fullmatch(r"([\d.]+) ([kMG]?)B", size)
+    return round(float(match[1]) * 1000 ** ("", "k", "M", "G").index(match[2])) if match else 0
 
 
 def etcd_members(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
 ) -> tuple[Member, ...] | NetworkFailure:
     """Return the etcd members that a node lists, sorted by name. Needs a leader. See `etcd_status`."""
-    rows = _etcd(vantage, node, talosconfig, ("members",), _MEMBERS, timeout)
+    rows = _query_etcd(vantage, node, talosconfig, ("members",), _MEMBERS, timeout)
     if isinstance(rows, NetworkFailure):
         return rows
-    found = (
+    members = (
         Member(
-            _id(row["ID"]),
+            _normalize_id(row["ID"]),
             row["HOSTNAME"],
             tuple(filter(None, row["PEER URLS"].split(","))),
             tuple(filter(None, row["CLIENT URLS"].split(","))),
@@ -181,24 +181,24 @@ def etcd_members(
         )
         for row in rows
     )
-    return tuple(sorted(found, key=lambda member: (member.name, member.id)))
+    return tuple(sorted(members, key=lambda member: (member.name, member.id)))
 
 
 def etcd_alarms(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
 ) -> tuple[Alarm, ...] | NetworkFailure:
     """Return the alarms of all members. See `etcd_status`."""
-    rows = _etcd(vantage, node, talosconfig, ("alarm", "list"), _ALARMS, timeout)
+    rows = _query_etcd(vantage, node, talosconfig, ("alarm", "list"), _ALARMS, timeout)
     if isinstance(rows, NetworkFailure):
         return rows
-    return tuple(Alarm(_id(row["MEMBER"]), row["ALARM"]) for row in rows)
+    return tuple(Alarm(_normalize_id(row["MEMBER"]), row["ALARM"]) for row in rows)
 
 
-def _etcd(
+def _query_etcd(
     vantage: Vantage,
     node: str,
     talosconfig: Path | None,
-    words: tuple[str, ...],
+    arguments: tuple[str, ...],
     columns: tuple[str, ...],
     timeout: float,
 ) -> tuple[Mapping[str, str], ...] | NetworkFailure:
@@ -208,18 +208,18 @@ def _etcd(
         CannotObserve: talosctl is missing or lacks permission.
 
     """
-    reached = tcp.connect(vantage, node, API_PORT, timeout)
-    if isinstance(reached, NetworkFailure):
-        return reached
-    argv = [*_talosctl(node, talosconfig), "--endpoints", node, "etcd", *words]
-    done = vantage.run(argv, timeout=timeout)
-    if done.returncode:
-        refused = _OF_ETCD.search(done.stderr)
+    connection = tcp.connect(vantage, node, API_PORT, timeout)
+    if isinstance(connection, NetworkFailure):
+        return connection
+    argv = [*_build_talosctl_argv(node, talosconfig), "--endpoints", node, "etcd", *arguments]
+    process = vantage.run(argv, timeout=timeout)
+    if process.returncode:
+        refused = _ETCD_ERROR.search(process.stderr)
         if refused is None:
-            raise CannotObserve(f"etcd on {node}", vantage.name, str(done))
-        return EtcdRefused(done.returncode, refused[1])
+            raise CannotObserve(f"etcd on {node}", vantage.name, str(process))
+        return EtcdRefused(process.returncode, refused[1])
     try:
-        return table(done.stdout, columns)
+        return table(process.stdout, columns)
     except ValueError as error:
         return Malformed(str(error))
 
@@ -230,7 +230,7 @@ def table(text: str, columns: tuple[str, ...]) -> tuple[Mapping[str, str], ...]:
     An empty list of alarms or members has no header. Raises ValueError if one of `columns` is missing.
     """
     header, *lines = text.splitlines() or [""]
-    names = [(found[0], found.start()) for found in _COLUMN.finditer(header)]
+    names = [(match[0], match.start()) for match in _COLUMN.finditer(header)]
     if header and not set(columns) <= {name for name, _ in names}:
         raise ValueError(f"not a table with {', '.join(columns)}: {header!r}")
     ends = [*pairwise(start for _, start in names), (names[-1][1] if names else 0, None)]
@@ -241,6 +241,6 @@ def table(text: str, columns: tuple[str, ...]) -> tuple[Mapping[str, str], ...]:
     )
 
 
-def _id(word: str) -> str:
+def _normalize_id(member_id: str) -> str:
     """Return an id without leading zeros, as `probes.cluster.etcd` has it; "" for none."""
-    return word.lstrip("0")
+    return member_id.lstrip("0")

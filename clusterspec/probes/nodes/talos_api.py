@@ -83,23 +83,24 @@ def version(
 ) -> str | Unanswered:
     """Return the version of the node with this address: "v1.11.5". direct: by no other endpoint than the node."""
     endpoint = ("--endpoints", node) if direct else ()
-    done = vantage.run(talosctl(talosconfig, "--nodes", node, *endpoint, "version"), timeout=timeout)
-    if not done.returncode and (tag := _TAG.search(done.stdout)):
+    process = vantage.run(talosctl(talosconfig, "--nodes", node, *endpoint, "version"), timeout=timeout)
+    if not process.returncode and (tag := _TAG.search(process.stdout)):
         return tag[1]
-    if (silent := _NO_ANSWER.search(done.stderr)) and not OF_THE_CLIENT.search(done.stderr):
-        return Unanswered(silent[1].strip())
-    raise CannotObserve(f"the version of {node}", vantage.name, str(done))
+    if (unavailable := _NO_ANSWER.search(process.stderr)) and not OF_THE_CLIENT.search(process.stderr):
+        return Unanswered(unavailable[1].strip())
+    raise CannotObserve(f"the version of {node}", vantage.name, str(process))
 
 
 def machine(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS) -> Machine:
     """Return how far a node has booted, and what it waits for."""
     shape: Shape = {"spec": {"stage": str, "status": {"ready": bool}}}
-    found = _get(vantage, node, talosconfig, "machinestatus", shape, timeout)
-    if len(found) != 1:
-        raise CannotObserve(f"the machinestatus of {node}", vantage.name, f"talosctl lists {len(found)}")
-    spec = found[0]["spec"]
+    resources = _get_resources(vantage, node, talosconfig, "machinestatus", shape, timeout)
+    if len(resources) != 1:
+        raise CannotObserve(f"the machinestatus of {node}", vantage.name, f"talosctl lists {len(resources)}")
+    spec = resources[0]["spec"]
     unmet = [
-        (str(one.get("name")), str(one.get("reason"))) for one in parts(spec, "status", "unmetConditions")
+        (str(condition.get("name")), str(condition.get("reason")))
+        for condition in parts(spec, "status", "unmetConditions")
     ]
     if not (unmet or spec["status"]["ready"]):
         unmet = [("ready", "Talos gives no reason")]
@@ -112,8 +113,12 @@ def diagnostics(
     """Return the diagnostics of a node. Talos lists one after it has lasted for 30 s."""
     shape: Shape = {"metadata": {"id": str}, "spec": {"message": str}}
     return tuple(
-        Diagnostic(one["metadata"]["id"], one["spec"]["message"], tuple(one["spec"].get("details") or ()))
-        for one in _get(vantage, node, talosconfig, "diagnostics", shape, timeout)
+        Diagnostic(
+            resource["metadata"]["id"],
+            resource["spec"]["message"],
+            tuple(resource["spec"].get("details") or ()),
+        )
+        for resource in _get_resources(vantage, node, talosconfig, "diagnostics", shape, timeout)
     )
 
 
@@ -121,15 +126,17 @@ def extensions(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS
 ) -> frozenset[str]:
     """Return the names of the extensions that were chosen for a node's image."""
-    found = _get(vantage, node, talosconfig, "extensions", {"spec": {"metadata": {"name": str}}}, timeout)
-    return frozenset(one["spec"]["metadata"]["name"] for one in found) - _VIRTUAL
+    resources = _get_resources(
+        vantage, node, talosconfig, "extensions", {"spec": {"metadata": {"name": str}}}, timeout
+    )
+    return frozenset(resource["spec"]["metadata"]["name"] for resource in resources) - _VIRTUAL
 
 
 def reboot(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS) -> None:
     """Ask a node to reboot, and do not wait for it. Only its next boot shows that it has obeyed."""
-    done = vantage.run(talosctl(talosconfig, "--nodes", node, "reboot", "--wait=false"), timeout=timeout)
-    if done.returncode or done.stdout.strip():
-        raise CannotObserve(f"a reboot of {node}", vantage.name, str(done))
+    process = vantage.run(talosctl(talosconfig, "--nodes", node, "reboot", "--wait=false"), timeout=timeout)
+    if process.returncode or process.stdout.strip():
+        raise CannotObserve(f"a reboot of {node}", vantage.name, str(process))
 
 
 def stranger(vantage: Vantage, address: str, timeout: float = 10.0) -> Stranger | NetworkFailure:
@@ -142,35 +149,35 @@ def stranger(vantage: Vantage, address: str, timeout: float = 10.0) -> Stranger 
     context.set_alpn_protocols(["h2"])
     try:
         with vantage.dial(address, API_PORT, timeout=timeout) as plain, context.wrap_socket(plain) as secure:
-            first = secure.recv(9)
+            frame_header = secure.recv(9)
     except (OSError, EOFError) as error:
         if "certificate required" in str(error).lower():
             return Stranger(admitted=False)
         if (failure := classify(error, after=timeout)) is None:
             raise
         return failure
-    if first[3:4] == bytes([_SETTINGS]):
+    if frame_header[3:4] == bytes([_SETTINGS]):
         return Stranger(admitted=True)
-    return Malformed("not the start of HTTP/2") if first else Truncated()
+    return Malformed("not the start of HTTP/2") if frame_header else Truncated()
 
 
-def _get(
+def _get_resources(
     vantage: Vantage, node: str, talosconfig: Path | None, kind: str, shape: Shape, timeout: float
 ) -> Sequence[JsonObject]:
-    done = vantage.run(
+    process = vantage.run(
         talosctl(talosconfig, "--nodes", node, "get", kind, "--output", "json"), timeout=timeout
     )
-    if done.returncode:
-        raise CannotObserve(f"the {kind} of {node}", vantage.name, str(done))
+    if process.returncode:
+        raise CannotObserve(f"the {kind} of {node}", vantage.name, str(process))
     try:
-        return shaped(list(_documents(done.stdout)), [shape])
+        return shaped(list(_parse_json_stream(process.stdout)), [shape])
     except ValueError as error:
         raise CannotObserve(f"the {kind} of {node}", vantage.name, f"talosctl's output: {error}") from None
 
 
-def _documents(text: str) -> Iterator[object]:
+def _parse_json_stream(text: str) -> Iterator[object]:
     """The output has one JSON document after another. Raises ValueError."""
     while text := text.lstrip():
-        found, end = json.JSONDecoder().raw_decode(text)
-        yield found
+        document, end = json.JSONDecoder().raw_decode(text)
+        yield document
         text = text[end:]

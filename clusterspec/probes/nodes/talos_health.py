@@ -154,7 +154,7 @@ ADVICE: Mapping[Rule, str] = {
     CORDONED: "Run `kubectl uncordon` when maintenance on the node is finished.",
 }
 """Advice for the rules that are not specific to Talos."""
-_UNLESS_A_NODE = {
+_FALLBACK_OBJECTS = {
     "etcd": Ref("Talos", "", "service etcd"),
     "kube-proxy": Ref("DaemonSet", "kube-system", "kube-proxy"),
     "coredns": Ref("Deployment", "kube-system", "coredns"),
@@ -162,7 +162,7 @@ _UNLESS_A_NODE = {
 """The object to report if a failed check names no node, keyed by the check's first word."""
 _REPORT = re.compile(r"^waiting for ([^:\n]+): (.*(?:\n(?:[ \t]+\* .*|$))*)", re.MULTILINE)
 _PASSED, _BEGUN = frozenset({"OK", "SKIP"}), "..."
-_CUT_SHORT = re.compile(
+_INTERRUPTED = re.compile(
     r"context (?:deadline exceeded|canceled)|DeadlineExceeded|would exceed context deadline"
 )
 _FIRST_OF_KUBERNETES = "all k8s nodes to report"
@@ -186,18 +186,26 @@ class Health:
             return []
         rule = RULES.get(self.failed, TALOS_CHECK_FAILED)
         # The "are not subset of" error lists the expected nodes, not the faulty ones.
-        blaming = "" if "are not subset of" in self.because else self.because
-        named = [Ref("Node", "", name) for name, address in nodes.items() if _names(blaming, name, address)]
-        objects = named or [_UNLESS_A_NODE.get(self.failed.split()[0], Ref("Talos", "", "cluster"))]
+        error_text = "" if "are not subset of" in self.because else self.because
+        mentioned_nodes = [
+            Ref("Node", "", name)
+            for name, address in nodes.items()
+            if _mentions_node(error_text, name, address)
+        ]
+        objects = mentioned_nodes or [
+            _FALLBACK_OBJECTS.get(self.failed.split()[0], Ref("Talos", "", "cluster"))
+        ]
         evidence = f"talosctl health passed {len(self.passed)} checks, and ran none after this one"
         message = f"waiting for {self.failed}: {self.because}"
-        return [Finding.of(rule, one, message, evidence, remediation=ADVICE.get(rule)) for one in objects]
+        return [Finding.of(rule, ref, message, evidence, remediation=ADVICE.get(rule)) for ref in objects]
 
 
-def _names(text: str, node: str, address: str) -> bool:
+def _mentions_node(text: str, node: str, address: str) -> bool:
     """Return whether a text mentions a node by its name, its address or one of its static pods."""
-    own = rf"(?<![\w.-])(?:kube-(?:apiserver|scheduler|controller-manager)-)?{re.escape(node)}(?![\w.-])"
-    return re.search(rf"{own}|(?<![\d.]){re.escape(address)}(?!\d)", text) is not None
+    name_pattern = (
+        rf"(?<![\w.-])(?:kube-(?:apiserver|scheduler|controller-manager)-)?{re.escape(node)}(?![\w.-])"
+    )
+    return re.search(rf"{name_pattern}|(?<![\d.]){re.escape(address)}(?!\d)", text) is not None
 
 
 def health(
@@ -216,19 +224,33 @@ def health(
             ended before a check did.
 
     """
-    planes = ",".join(addresses)
-    nodes = [f"--control-plane-nodes={planes}", *([f"--worker-nodes={','.join(workers)}"] if workers else [])]
-    words = ("--endpoints", planes, "health", "--server=false", f"--wait-timeout={within:g}s", *nodes)
-    done = vantage.run(talosctl(talosconfig, *words), timeout=within + _GRACE)
-    found = parse(done.stderr)
-    if not done.returncode and found.passed and not found.failed:
-        return found
+    control_planes = ",".join(addresses)
+    nodes = [
+        f"--control-plane-nodes={control_planes}",
+        *([f"--worker-nodes={','.join(workers)}"] if workers else []),
+    ]
+    arguments = (
+        "--endpoints",
+        control_planes,
+        "health",
+        "--server=false",
+        f"--wait-timeout={within:g}s",
+        *nodes,
+    )
+    process = vantage.run(talosctl(talosconfig, *arguments), timeout=within + _GRACE)
+    report = parse(process.stderr)
+    if not process.returncode and report.passed and not report.failed:
+        return report
     # This check's own two errors contain "with IPs". Any other error is about reaching the Kubernetes API.
-    unasked = found.failed == _FIRST_OF_KUBERNETES and " with IPs " not in found.because
-    if found.because and not unasked and not OF_THE_CLIENT.search(found.because):
-        return found
-    why = f"waiting for {found.failed}: {found.because or 'no result in time'}" if found.failed else str(done)
-    raise CannotObserve("the checks of `talosctl health`", vantage.name, why)
+    is_api_unreachable = report.failed == _FIRST_OF_KUBERNETES and " with IPs " not in report.because
+    if report.because and not is_api_unreachable and not OF_THE_CLIENT.search(report.because):
+        return report
+    reason = (
+        f"waiting for {report.failed}: {report.because or 'no result in time'}"
+        if report.failed
+        else str(process)
+    )
+    raise CannotObserve("the checks of `talosctl health`", vantage.name, reason)
 
 
 def parse(text: str) -> Health:
@@ -236,9 +258,9 @@ def parse(text: str) -> Health:
     states: dict[str, list[str]] = {}
     for check, state in _REPORT.findall(text):
         states.setdefault(check, []).append(" ".join(state.split()))
-    passed = tuple(check for check, each in states.items() if each[-1] in _PASSED)
+    passed = tuple(check for check, history in states.items() if history[-1] in _PASSED)
     failed = next((check for check in states if check not in passed), "")
-    errors = [one for one in states.get(failed, ()) if one != _BEGUN]
+    errors = [message for message in states.get(failed, ()) if message != _BEGUN]
     # The end of the wait interrupts the last attempt, whose error then says less than the one before.
-    telling = [one for one in errors if not _CUT_SHORT.search(one)] or errors
-    return Health(passed, failed, telling[-1] if telling else "")
+    informative_errors = [message for message in errors if not _INTERRUPTED.search(message)] or errors
+    return Health(passed, failed, informative_errors[-1] if informative_errors else "")

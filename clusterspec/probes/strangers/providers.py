@@ -18,7 +18,7 @@ def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
     """Yield findings for realms with open registration and for a default admin password."""
     for name in dict.fromkeys((realm, "master")):
         base = f"/realms/{quote(name, safe='')}"
-        asked = {
+        parameters = {
             "client_id": "account-console",
             "redirect_uri": f"https://{visitor.host}{base}/account/",
             "response_type": "code",
@@ -27,7 +27,7 @@ def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
             "code_challenge_method": "S256",
         }
         path = f"{base}/protocol/openid-connect/registrations"
-        page = visitor.ask(f"{path}?{urlencode(asked)}")
+        page = visitor.ask(f"{path}?{urlencode(parameters)}")
         if page.status == HTTPStatus.OK and "login-actions/registration" in page.text:
             yield visitor.may(
                 SIGN_UP_OPEN, f"sign up in the realm {name}", path, "Turn user registration off."
@@ -41,8 +41,8 @@ def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
         return bool(visitor.data(path, urlencode(form).encode()))
 
     if visitor.has_password("admin", "admin", works):
-        what = "sign in as admin with the product's example password"
-        yield visitor.may(DEFAULT_PASSWORD, what, path)
+        action = "sign in as admin with the product's example password"
+        yield visitor.may(DEFAULT_PASSWORD, action, path)
 
 
 def authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]:
@@ -54,16 +54,18 @@ def authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]
     def first_stage(slug: str) -> dict[str, str]:
         return visitor.data(f"/api/v3/flows/executor/{quote(slug, safe='')}/?query=") or {}
 
-    linked = str(first_stage("default-authentication-flow").get("enroll_url") or "").partition("/if/flow/")[2]
-    for slug in sorted({*enrollments, linked.partition("/")[0]} - {""}):
+    linked_flow = str(first_stage("default-authentication-flow").get("enroll_url") or "").partition(
+        "/if/flow/"
+    )[2]
+    for slug in sorted({*enrollments, linked_flow.partition("/")[0]} - {""}):
         if first_stage(slug).get("component") in {"ak-stage-prompt", "ak-stage-captcha"}:
             advice = "Begin the flow with an invitation stage, or delete it."
             yield visitor.may(SIGN_UP_OPEN, f"sign up through the flow {slug}", f"/if/flow/{slug}/", advice)
-    what, advice = "set the password of akadmin", "Complete the initial setup."
+    action, advice = "set the password of akadmin", "Complete the initial setup."
     if first_stage("initial-setup").get("component") == "ak-stage-prompt":
-        yield visitor.may(SETUP_OPEN, what, "/if/flow/initial-setup/", advice)
+        yield visitor.may(SETUP_OPEN, action, "/if/flow/initial-setup/", advice)
     elif _setup_page_is_open(visitor):
-        yield visitor.may(SETUP_OPEN, what, "/setup", advice)
+        yield visitor.may(SETUP_OPEN, action, "/setup", advice)
 
 
 def _setup_page_is_open(visitor: Visitor) -> bool:

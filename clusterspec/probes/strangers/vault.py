@@ -29,7 +29,7 @@ GRANTED_TO_EVERY_TOKEN = Rule(
 
 
 _PATH = re.compile(r'^[^#\n]*?\bpath\s+"([^"]+)"\s*\{([^}]*)', re.MULTILINE)
-_ABOUT_ITSELF = re.compile(
+_DEFAULT_POLICY_PATHS = re.compile(
     r"auth/token/\w+-self|cubbyhole/|identity/(entity/\w+/\{\{|oidc/provider/)"
     r"|sys/(capabilities-self|control-group/request|internal/ui/|leases/(renew|lookup)|renew|tools/hash|wrapping/)"
 )
@@ -42,33 +42,35 @@ def open_to_anybody(vault: Reader) -> list[Finding]:
 
     Raises CannotObserve.
     """
-    found: list[Finding] = []
+    findings: list[Finding] = []
     for kind, path, role in vault.roles():
         policies: list[str] = role.get("token_policies") or role.get("policies") or []
-        if who := _anybody(kind, role, policies):
-            message = f"{who} may log in, with the policies {', '.join(policies) or 'default'}"
+        if principals := _describe_open_access(kind, role, policies):
+            message = f"{principals} may log in, with the policies {', '.join(policies) or 'default'}"
             bounds = tuple(
                 f"{key} = {value}"
                 for key, value in sorted(role.items())
                 if key.startswith(("bound_", "bind_")) and value
             )
-            found.append(
+            findings.append(
                 Finding.of(BOUND_TO_EVERY_ACCOUNT, Ref("Vault", "", f"role {path}"), message, *bounds)
             )
-    if paths := list(_beyond_itself(str(vault.get("sys/policies/acl/default").get("policy", "")))):
+    if paths := list(_find_extra_paths(str(vault.get("sys/policies/acl/default").get("policy", "")))):
         message = f"every token has permissions on {', '.join(paths)}"
-        found.append(Finding.of(GRANTED_TO_EVERY_TOKEN, Ref("Vault", "", "policy default"), message))
-    return found
+        findings.append(Finding.of(GRANTED_TO_EVERY_TOKEN, Ref("Vault", "", "policy default"), message))
+    return findings
 
 
-def _anybody(kind: str, role: JsonObject, policies: list[str]) -> str:
+def _describe_open_access(kind: str, role: JsonObject, policies: list[str]) -> str:
     if kind == "kubernetes":
-        names, spaces = (role.get(f"bound_service_account_{key}") or () for key in ("names", "namespaces"))
-        where = "any namespace" if "*" in spaces else ", ".join(spaces) or "the selected namespaces"
+        names, namespaces = (
+            role.get(f"bound_service_account_{key}") or () for key in ("names", "namespaces")
+        )
+        scope = "any namespace" if "*" in namespaces else ", ".join(namespaces) or "the selected namespaces"
         if "*" in names:
-            return f"every pod of {where}"
-        return f"each pod of {where} with the ServiceAccount {', '.join(names)}" * (
-            "*" in spaces or "default" in names
+            return f"every pod of {scope}"
+        return f"each pod of {scope} with the ServiceAccount {', '.join(names)}" * (
+            "*" in namespaces or "default" in names
         )
     if kind in {"jwt", "oidc"} and set(policies) - {"default"}:
         return "every user of the identity provider" * (not any(map(role.get, _BOUND)))
@@ -78,7 +80,11 @@ def _anybody(kind: str, role: JsonObject, policies: list[str]) -> str:
     )
 
 
-def _beyond_itself(policy: str) -> Iterator[str]:
-    for path, rights in _PATH.findall(policy):
-        if not _ABOUT_ITSELF.match(path) and '"deny"' not in rights and "{{identity." not in path:
+def _find_extra_paths(policy: str) -> Iterator[str]:
+    for path, capabilities in _PATH.findall(policy):
+        if (
+            not _DEFAULT_POLICY_PATHS.match(path)
+            and '"deny"' not in capabilities
+            and "{{identity." not in path
+        ):
             yield path

@@ -61,7 +61,7 @@ INTERNALS_PUBLIC = Rule(
 )
 
 
-_HOPS = 5
+_MAX_HOPS = 5
 _INTERNALS = {
     "/.env": r"\A(#.*\n|\n)*[A-Z][A-Z0-9_]*=",
     "/.git/HEAD": r"\Aref: refs/",
@@ -107,11 +107,11 @@ class Visitor:
             CannotObserve: the website does not answer, which says nothing about what it would permit.
 
         """
-        form = isinstance(body, bytes)
-        headers = {"Content-Type": "application/x-www-form-urlencoded" if form else "application/json"}
+        is_form = isinstance(body, bytes)
+        headers = {"Content-Type": "application/x-www-form-urlencoded" if is_form else "application/json"}
         if login:
             headers["Authorization"] = f"Basic {b64encode(':'.join(login).encode()).decode()}"
-        data = body if form or body is None else json.dumps(body).encode()
+        data = body if is_form or body is None else json.dumps(body).encode()
         method, jar = "GET" if data is None else "POST", RequestsCookieJar()
 
         def send(url: str) -> http.Response:
@@ -133,8 +133,8 @@ class Visitor:
             target = urlsplit(hop.target)
             return body is None and target.netloc == self.host and (login is None or target.scheme == "https")
 
-        last = redirects.follow(f"https://{self.host}{path}", send, may_follow, requests=_HOPS)
-        return http.Response(HTTPStatus.FOUND) if isinstance(last, NetworkFailure) else last.answer
+        last_hop = redirects.follow(f"https://{self.host}{path}", send, may_follow, requests=_MAX_HOPS)
+        return http.Response(HTTPStatus.FOUND) if isinstance(last_hop, NetworkFailure) else last_hop.answer
 
     def data(
         self, path: str, body: object = None, *, login: tuple[str, str] | None = None, shape: Shape = ANY
@@ -147,10 +147,10 @@ class Visitor:
         if reply.status != HTTPStatus.OK:
             return None
         try:
-            found = reply.json()
+            document = reply.json()
         except ValueError:
             return None
-        return self.checked(path, found, shape)
+        return self.checked(path, document, shape)
 
     def checked(self, path: str, found: object, shape: Shape) -> Any:
         """Return the JSON from a path. Raises CannotObserve if it has another shape."""
@@ -185,15 +185,17 @@ class Visitor:
 
         A refused login counts towards a lock, so nothing is guessed if the inventory's password is the real one.
         """
-        own = self.password_of(account)
-        if own and works(own):
-            return own == published
-        return own != published and refusals.guess(self.host, account, published, lambda: works(published))
+        configured_password = self.password_of(account)
+        if configured_password and works(configured_password):
+            return configured_password == published
+        return configured_password != published and refusals.guess(
+            self.host, account, published, lambda: works(published)
+        )
 
 
 def internals(visitor: Visitor) -> Iterator[Finding]:
     """Yield findings for internal endpoints that a website exposes publicly. Raises CannotObserve."""
-    for path, sign in _INTERNALS.items():
+    for path, pattern in _INTERNALS.items():
         reply = visitor.ask(path)
-        if reply.status == HTTPStatus.OK and re.search(sign, reply.text[:5000]):
+        if reply.status == HTTPStatus.OK and re.search(pattern, reply.text[:5000]):
             yield visitor.may(INTERNALS_PUBLIC, f"read {path}", path)

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 TIMEOUT_SECONDS = 8.0
-_MOST_BODY_BYTES = 65_536
+_MAX_BODY_BYTES = 65_536
 _BODY_SECONDS = 1.0
 """The longest pause within a body: a stream of events has no end."""
 _STATUS_LINE = re.compile(rb"HTTP/1\.\d (\d{3})\b")
@@ -71,14 +71,16 @@ def ask(
         headers = {**headers, "Content-Type": "application/octet-stream", "Content-Length": str(len(body))}
     with Bounded(endpoint.vantage, timeout) as bounded:
         try:
-            with _connected(bounded, endpoint) as connection:
-                connection.sendall(_head("GET" if body is None else "POST", endpoint, path, headers))
+            with _open_connection(bounded, endpoint) as connection:
+                connection.sendall(
+                    _build_request_head("GET" if body is None else "POST", endpoint, path, headers)
+                )
                 # A server may answer, and close the connection, before it has the whole body.
                 with contextlib.suppress(OSError):
                     connection.sendall(body or b"")
-                return _response(connection, endpoint)
+                return _read_response(connection, endpoint)
         except (OSError, EOFError, http.client.HTTPException) as error:
-            return _failure(error, bounded)
+            return _classify_error(error, bounded)
 
 
 def announce(endpoint: Endpoint, path: str, size: int, timeout: float) -> Response | NetworkFailure:
@@ -86,51 +88,53 @@ def announce(endpoint: Endpoint, path: str, size: int, timeout: float) -> Respon
     headers = {"Content-Length": str(size), "Expect": "100-continue"}
     with Bounded(endpoint.vantage, timeout) as bounded:
         try:
-            with _connected(bounded, endpoint) as connection, connection.makefile("rb") as answer:
-                connection.sendall(_head("GET", endpoint, path, headers))
-                status = _STATUS_LINE.match(answer.readline(1000))
+            with _open_connection(bounded, endpoint) as connection, connection.makefile("rb") as reader:
+                connection.sendall(_build_request_head("GET", endpoint, path, headers))
+                status = _STATUS_LINE.match(reader.readline(1000))
         except OSError as error:
-            return _failure(error, bounded)
+            return _classify_error(error, bounded)
         if status is None:
             return TimedOut(timeout) if bounded.expired else Malformed("no status line")
         return Response(int(status[1]), peer=str(endpoint))
 
 
 @cache
-def _unverified() -> ssl.SSLContext:
+def _get_unverified_context() -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     return context
 
 
-def _connected(bounded: Bounded, endpoint: Endpoint) -> socket.socket:
+def _open_connection(bounded: Bounded, endpoint: Endpoint) -> socket.socket:
     plain = bounded.dial(endpoint.address, endpoint.port, timeout=bounded.seconds)
     if not endpoint.tls:
         return plain
     with plain:
-        return _unverified().wrap_socket(plain, server_hostname=endpoint.name)
+        return _get_unverified_context().wrap_socket(plain, server_hostname=endpoint.name)
 
 
-def _head(method: str, endpoint: Endpoint, path: str, headers: Mapping[str, str]) -> bytes:
+def _build_request_head(method: str, endpoint: Endpoint, path: str, headers: Mapping[str, str]) -> bytes:
     fields = {"Host": endpoint.authority, **_HEADERS, **headers}
-    start = f"{method} {quote(path, safe=string.punctuation)} HTTP/1.1"
-    return "\r\n".join([start, *(f"{name}: {value}" for name, value in fields.items()), "", ""]).encode()
+    request_line = f"{method} {quote(path, safe=string.punctuation)} HTTP/1.1"
+    return "\r\n".join(
+        [request_line, *(f"{name}: {value}" for name, value in fields.items()), "", ""]
+    ).encode()
 
 
-def _response(connection: socket.socket, endpoint: Endpoint) -> Response:
+def _read_response(connection: socket.socket, endpoint: Endpoint) -> Response:
     with http.client.HTTPResponse(connection) as reply:
         reply.begin()
         connection.settimeout(_BODY_SECONDS)
         body = b""
         with contextlib.suppress(OSError, http.client.HTTPException):
-            while len(body) < _MOST_BODY_BYTES and (more := reply.read1(_MOST_BODY_BYTES)):
-                body += more
+            while len(body) < _MAX_BODY_BYTES and (chunk := reply.read1(_MAX_BODY_BYTES)):
+                body += chunk
         headers = {name.lower(): "\n".join(reply.headers.get_all(name, [])) for name in reply.headers}
         return Response(reply.status, headers, body, peer=str(endpoint))
 
 
-def _failure(error: Exception, bounded: Bounded) -> NetworkFailure:
+def _classify_error(error: Exception, bounded: Bounded) -> NetworkFailure:
     if bounded.expired:
         return TimedOut(bounded.seconds)
     return classify(error, after=bounded.seconds) or Malformed(str(error))

@@ -14,7 +14,7 @@ from clusterspec.probes.web.http import Response
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
-_HOPS = 5
+_MAX_HOPS = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,19 +47,19 @@ def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
 
     A redirect to another host is not followed, and counts as a login only if its URL shows one.
     """
-    last = redirects.follow(
+    last_hop = redirects.follow(
         f"https://{host}{path}",
         lambda url: anonymous.get(vantage, url, timeout=5.0),
         lambda hop: urlsplit(hop.target).hostname == host,
-        requests=_HOPS,
+        requests=_MAX_HOPS,
     )
-    if isinstance(last, NetworkFailure):
-        return last
-    if last.target:
-        barrier = barriers.classify_external_redirect(last.target)
+    if isinstance(last_hop, NetworkFailure):
+        return last_hop
+    if last_hop.target:
+        barrier = barriers.classify_external_redirect(last_hop.target)
     else:
-        barrier = barriers.detect_barrier(last.first_url, last.locations, last.answer)
-    return Visit(host, path, last.answer.status, barrier.evidence, barrier.doubt)
+        barrier = barriers.detect_barrier(last_hop.first_url, last_hop.locations, last_hop.answer)
+    return Visit(host, path, last_hop.answer.status, barrier.evidence, barrier.doubt)
 
 
 def asks(url: str, answer: Response) -> str:

@@ -62,20 +62,20 @@ def unscraped(vantage: Vantage, origin: str, url: str, text: str, roots: Path | 
         return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(reply)),)
     if reply.status == HTTPStatus.UNAUTHORIZED:
         raise CannotObserve(f"a scrape of {url}", vantage.name, f"Firecrawl requires an API key: {reply}")
-    answer = parsed(reply.body) or {}
-    if answer.get("success") is not True:
-        return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(answer.get("error") or reply)[:300]),)
+    document = parsed(reply.body) or {}
+    if document.get("success") is not True:
+        return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(document.get("error") or reply)[:300]),)
     # Firecrawl also reports success for an error page.
     status, markdown = (
-        part(answer, "data", "metadata").get("statusCode"),
-        part(answer, "data").get("markdown"),
+        part(document, "data", "metadata").get("statusCode"),
+        part(document, "data").get("markdown"),
     )
     # Markdown escapes punctuation.
-    if status == HTTPStatus.OK and _words(text) in _words(str(markdown)):
+    if status == HTTPStatus.OK and _strip_punctuation(text) in _strip_punctuation(str(markdown)):
         return ()
-    said = f"it got HTTP {status} from {url}, and returns {str(markdown)[:120]!r}"
-    return (Finding.of(WRONG_PAGE, _FIRECRAWL, said),)
+    message = f"it got HTTP {status} from {url}, and returns {str(markdown)[:120]!r}"
+    return (Finding.of(WRONG_PAGE, _FIRECRAWL, message),)
 
 
-def _words(text: str) -> str:
+def _strip_punctuation(text: str) -> str:
     return " ".join(_WORD.findall(text))

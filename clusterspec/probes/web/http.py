@@ -62,9 +62,9 @@ class Response:
         return json.loads(self.body)
 
     def __str__(self) -> str:
-        start = " ".join(self.text[:200].split())
+        excerpt = " ".join(self.text[:200].split())
         return f"HTTP {self.status} from {self.peer or 'the peer'}" + (
-            f": {describe(start, 120)}" if start else ""
+            f": {describe(excerpt, 120)}" if excerpt else ""
         )
 
 
@@ -83,9 +83,9 @@ class _Adapter(HTTPAdapter):
         kwargs["timeout"] = (timeout, deadlines.scale_timeout(timeout)) if is_single else timeout
         url = urlsplit(request.url or "")
         address = url.netloc.rpartition("@")[2].lower()
-        named = f"{address} of {self._vantage.name}" if url.hostname in _LOOPBACK else address
+        server_name = f"{address} of {self._vantage.name}" if url.hostname in _LOOPBACK else address
         return logins.send_once(
-            request, self._server or named, partial(super().send, request, *args, **kwargs)
+            request, self._server or server_name, partial(super().send, request, *args, **kwargs)
         )
 
 
@@ -109,14 +109,16 @@ def session(
         server: the name under which a refusal of a credential is remembered (`refusals`); by default the URL's host.
 
     """
-    made = requests.Session()
-    made.trust_env = False
-    made.verify = False if verify is False else str(authorities.trusted(None if verify is True else verify))
+    http_session = requests.Session()
+    http_session.trust_env = False
+    http_session.verify = (
+        False if verify is False else str(authorities.trusted(None if verify is True else verify))
+    )
     if cert is not None:
-        made.cert = (str(cert[0]), str(cert[1]))
+        http_session.cert = (str(cert[0]), str(cert[1]))
     for scheme in ("http://", "https://"):
-        made.mount(scheme, _Adapter(vantage, timeout, server))
-    return made
+        http_session.mount(scheme, _Adapter(vantage, timeout, server))
+    return http_session
 
 
 def get(
@@ -149,18 +151,20 @@ def request(
     jar: the cookies to send, updated by the response. server: as in `session`.
     Raises CannotObserve as `Vantage.dial` and `refusals.attempt`.
     """
-    began = time.monotonic()
+    started_at = time.monotonic()
     with (
         Bounded(vantage, timeout) as bounded,
-        session(bounded, verify=verify, cert=cert, timeout=timeout, server=server) as web,
+        session(bounded, verify=verify, cert=cert, timeout=timeout, server=server) as http_session,
     ):
         if jar is not None:
-            web.cookies = jar
+            http_session.cookies = jar
         try:
             # `Connection: close` ends a response without a length, and leaves no connection open.
-            sent = {"Connection": "close", **headers}
+            request_headers = {"Connection": "close", **headers}
             limits = (deadlines.compute_cap(timeout), deadlines.compute_cap(timeout))  # `bounded` ends it
-            reply = web.request(method, url, headers=sent, data=body, allow_redirects=False, timeout=limits)
+            reply = http_session.request(
+                method, url, headers=request_headers, data=body, allow_redirects=False, timeout=limits
+            )
         except (requests.RequestException, OSError) as error:
             if bounded.expired:
                 return TimedOut(timeout)
@@ -172,5 +176,7 @@ def request(
             return failure
         if bounded.expired:  # http.client accepts truncated headers, so the response may look complete
             return TimedOut(timeout)
-        lowered = {name.lower(): value for name, value in reply.headers.items()}
-        return Response(reply.status_code, lowered, reply.content, time.monotonic() - began, bounded.peer)
+        response_headers = {name.lower(): value for name, value in reply.headers.items()}
+        return Response(
+            reply.status_code, response_headers, reply.content, time.monotonic() - started_at, bounded.peer
+        )

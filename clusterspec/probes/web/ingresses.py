@@ -46,13 +46,13 @@ class Ingress:
 
     def routes(self, host: str, path: str) -> bool:
         """Return whether one of its rules has this path of a host, or a path above it."""
-        return any(f"{host}{path}/".startswith(f"{one.rstrip('/')}/") for one in self.paths)
+        return any(f"{host}{path}/".startswith(f"{rule_path.rstrip('/')}/") for rule_path in self.paths)
 
     @property
     def secrets(self) -> frozenset[tuple[str, str]]:
         """The Secrets of its certificates, by namespace and name."""
-        named = (secret.rpartition("/") for secret in self.tls.values())
-        return frozenset((namespace or self.namespace, name) for namespace, _, name in named)
+        references = (secret.rpartition("/") for secret in self.tls.values())
+        return frozenset((namespace or self.namespace, name) for namespace, _, name in references)
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name} for {', '.join(self.hosts) or 'no host'}"
@@ -80,29 +80,38 @@ class IngressClass:
 def ingresses(api: Api, namespace: str = "", selector: str = "") -> tuple[Ingress, ...]:
     """Return the Ingresses of a namespace ("": of all), sorted. selector: a label selector."""
     path = f"{_GROUP}/namespaces/{namespace}/ingresses" if namespace else f"{_GROUP}/ingresses"
-    found = api.list(f"the ingresses of {namespace or 'all namespaces'}", path, labelSelector=selector)
-    return tuple(sorted(map(_ingress, found), key=lambda one: (one.namespace, one.name)))
+    manifests = api.list(f"the ingresses of {namespace or 'all namespaces'}", path, labelSelector=selector)
+    return tuple(
+        sorted(map(_parse_ingress, manifests), key=lambda ingress: (ingress.namespace, ingress.name))
+    )
 
 
 def classes(api: Api) -> tuple[IngressClass, ...]:
     """Return the IngressClasses, sorted by name."""
-    found = api.list("the ingress classes", f"{_GROUP}/ingressclasses")
-    return tuple(sorted(map(ingress_class, found), key=lambda one: one.name))
+    manifests = api.list("the ingress classes", f"{_GROUP}/ingressclasses")
+    return tuple(sorted(map(ingress_class, manifests), key=lambda entry: entry.name))
 
 
 def without_secret(api: Api, among: Iterable[Ingress]) -> Mapping[str, str]:
     """Return the hosts whose TLS Secret does not exist, each with that Secret as "NAMESPACE/NAME"."""
-    named = {host: (each.namespace, secret) for each in among for host, secret in each.tls.items() if secret}
+    secrets_by_host = {
+        host: (ingress.namespace, secret)
+        for ingress in among
+        for host, secret in ingress.tls.items()
+        if secret
+    }
     missing = {
-        (space, name)
-        for space, name in sorted(set(named.values()))
-        if api.get(f"Secret {space}/{name}", f"/api/v1/namespaces/{space}/secrets/{name}", optional=True)
+        (namespace, name)
+        for namespace, name in sorted(set(secrets_by_host.values()))
+        if api.get(
+            f"Secret {namespace}/{name}", f"/api/v1/namespaces/{namespace}/secrets/{name}", optional=True
+        )
         is None
     }
-    return {host: "/".join(secret) for host, secret in named.items() if secret in missing}
+    return {host: "/".join(secret) for host, secret in secrets_by_host.items() if secret in missing}
 
 
-def _ingress(item: JsonObject) -> Ingress:
+def _parse_ingress(item: JsonObject) -> Ingress:
     metadata, annotations = part(item, "metadata"), part(item, "metadata", "annotations")
     hosts, paths = routes.hosts(item), [*routes.ingress_paths(item)]
     return Ingress(
@@ -114,22 +123,22 @@ def _ingress(item: JsonObject) -> Ingress:
         issuer=routes.issuer(item),
         addresses=tuple(sorted(routes.published(item))),
         rootless=tuple(
-            host for host in hosts if _rootless([entry.path for entry in paths if entry.host == host])
+            host for host in hosts if _is_rootless([entry.path for entry in paths if entry.host == host])
         ),
         paths=tuple(f"{entry.host}{entry.path}" for entry in paths),
         filtered=any(key.endswith(_FILTERS) for key in annotations),
         authenticated=any(
-            key.endswith(_LOGINS) or _by_middleware(key, annotations[key]) for key in annotations
+            key.endswith(_LOGINS) or _is_auth_middleware(key, annotations[key]) for key in annotations
         ),
     )
 
 
-def _by_middleware(key: str, value: str) -> bool:
+def _is_auth_middleware(key: str, value: str) -> bool:
     """Return whether an annotation names a middleware of Traefik with "auth" in its name."""
     return key.endswith("/router.middlewares") and "auth" in value.lower()
 
 
-def _rootless(paths: Sequence[str]) -> bool:
+def _is_rootless(paths: Sequence[str]) -> bool:
     """Return whether no path of a host is "/", or the beginning of a regular expression for all paths."""
     return bool(paths) and not any(path == "/" or path.startswith("/(") for path in paths)
 

@@ -36,7 +36,9 @@ def refuses(status: int, text: str) -> bool:
     return (
         status == HTTPStatus.UNAUTHORIZED
         or NOT_SENT_AGAIN in text
-        or any(status == other and words.search(text) for other, words in _OTHER_REFUSALS)
+        or any(
+            status == refusal_status and pattern.search(text) for refusal_status, pattern in _OTHER_REFUSALS
+        )
     )
 
 
@@ -47,26 +49,28 @@ def send_once(
 
     Raises CannotObserve as `refusals.attempt`.
     """
-    form = _form(request)
-    credential = _credential(request, form, server)
+    form = _parse_form(request)
+    credential = _extract_credential(request, form, server)
     if credential is None:
         return send()
     with refusals.attempt(credential) as attempt:
         if attempt.earlier:
-            return _repeated(request, attempt.earlier)
+            return _replay_refusal(request, attempt.earlier)
         reply = send()
-        attempt.refusal = _refusal(reply, form)
+        attempt.refusal = _detect_refusal(reply, form)
         attempt.accepted = reply.status_code < HTTPStatus.INTERNAL_SERVER_ERROR
         return reply
 
 
-def _form(request: requests.PreparedRequest) -> dict[str, str]:
+def _parse_form(request: requests.PreparedRequest) -> dict[str, str]:
     body = request.body if request.headers.get("Content-Type", "").startswith(_FORM) else None
     text = body.decode(errors="replace") if isinstance(body, bytes) else body
     return dict(parse_qsl(text)) if isinstance(text, str) else {}
 
 
-def _credential(request: requests.PreparedRequest, form: dict[str, str], server: str) -> Credential | None:
+def _extract_credential(
+    request: requests.PreparedRequest, form: dict[str, str], server: str
+) -> Credential | None:
     """Return a request's credential, if any. Login forms are ignored, because only test users sign in there."""
     if form.get("grant_type") == "password":
         return Credential(server, form.get("password", ""), form.get("username", ""))
@@ -75,20 +79,20 @@ def _credential(request: requests.PreparedRequest, form: dict[str, str], server:
             scheme, _, encoded = str(value).partition(" ")
             # OAuth clients also use Basic authentication, but they are not accounts that can be locked.
             if scheme.lower() == "basic" and "grant_type" not in form:
-                account, _, password = _decoded(encoded).partition(":")
+                account, _, password = _decode_base64(encoded).partition(":")
                 return Credential(server, password, account) if password else Credential(server, encoded)
             return Credential(server, str(value))
     return None
 
 
-def _decoded(encoded: str) -> str:
+def _decode_base64(encoded: str) -> str:
     try:
         return b64decode(encoded).decode(errors="replace")
     except ValueError:
         return ""
 
 
-def _refusal(reply: requests.Response, form: dict[str, str]) -> Refusal | None:
+def _detect_refusal(reply: requests.Response, form: dict[str, str]) -> Refusal | None:
     status = reply.status_code
     # RFC 6750, 3.1: the credential is valid, but not for this.
     if status < HTTPStatus.BAD_REQUEST or "insufficient_scope" in reply.headers.get("WWW-Authenticate", ""):
@@ -101,13 +105,13 @@ def _refusal(reply: requests.Response, form: dict[str, str]) -> Refusal | None:
     return None
 
 
-def _repeated(request: requests.PreparedRequest, refusal: Refusal) -> requests.Response:
+def _replay_refusal(request: requests.PreparedRequest, refusal: Refusal) -> requests.Response:
     """Build a response that replays an earlier refusal, with the reason in the usual JSON error fields."""
-    said: dict[str, object] = {"message": NOT_SENT_AGAIN, "errors": [NOT_SENT_AGAIN]}
+    body: dict[str, object] = {"message": NOT_SENT_AGAIN, "errors": [NOT_SENT_AGAIN]}
     if refusal.error:
-        said = {"error": refusal.error, "error_description": NOT_SENT_AGAIN}
+        body = {"error": refusal.error, "error_description": NOT_SENT_AGAIN}
     reply = requests.Response()
     reply.request, reply.url, reply.status_code = request, request.url or "", refusal.status
     reply.headers["Content-Type"] = "application/json"
-    reply.raw = io.BytesIO(json.dumps(said).encode())
+    reply.raw = io.BytesIO(json.dumps(body).encode())
     return reply

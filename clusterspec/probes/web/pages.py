@@ -106,9 +106,9 @@ class Page:
         if self.loops:
             return f"HTTP {self.response.status} in a loop of redirects, to {self.url.partition('?')[0]}"
         # A query may have a state or a code in it.
-        way = "".join(f" → {each.partition('?')[0]}" for each in self.redirects)
+        redirect_chain = "".join(f" → {location.partition('?')[0]}" for location in self.redirects)
         barrier = self.barrier.description
-        return f"{self.response}{f', after{way}' if way else ''}{f' ({barrier})' if barrier else ''}"
+        return f"{self.response}{f', after{redirect_chain}' if redirect_chain else ''}{f' ({barrier})' if barrier else ''}"
 
 
 def visit(
@@ -139,5 +139,5 @@ def follow(
         is_permitted = target.hostname == host or (abroad and not Page.at(hop).asks)
         return is_permitted and target.scheme in {"http", "https"}
 
-    last = last_hop(url, fetch, may_follow, requests=MOST_REDIRECTS + 1)
-    return Page.at(last) if isinstance(last, Hop) else last
+    final_hop = last_hop(url, fetch, may_follow, requests=MOST_REDIRECTS + 1)
+    return Page.at(final_hop) if isinstance(final_hop, Hop) else final_hop

@@ -69,19 +69,19 @@ def last_hop(
         if isinstance(answer, NetworkFailure):
             return answer
         try:
-            found = target(url, answer)
-            _ = urlsplit(found).port
+            next_url = target(url, answer)
+            _ = urlsplit(next_url).port
         except ValueError:
             return NO_URL
-        if not found:
+        if not next_url:
             return Hop(url, answer, "", locations, first_url=first_url)
-        locations = (*locations, found)
-        hop = Hop(url, answer, found, locations, first_url=first_url)
+        locations = (*locations, next_url)
+        hop = Hop(url, answer, next_url, locations, first_url=first_url)
         if not may_follow(hop):
             return hop
         if len(locations) >= requests:
             return replace(hop, is_endless=True)
-        url = found
+        url = next_url
 
 
 def follow(

@@ -50,16 +50,16 @@ def routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Rout
     items: list[JsonObject] = []
     forbidden: list[str] = []
     for group, plurals in groups.items():
-        for kind, version in _served(api, group, plurals).items():
+        for kind, version in _find_served_versions(api, group, plurals).items():
             path = f"/apis/{version}/{plurals[kind]}"
             try:
-                found = api.list(f"the {plurals[kind]}", path, labelSelector=NOT_OURS)
+                manifests = api.list(f"the {plurals[kind]}", path, labelSelector=NOT_OURS)
             except CannotObserve as error:
                 if kind == "Ingress" or not is_forbidden(error):
                     raise
                 forbidden.append(kind)
             else:
-                items += ({**item, "kind": kind, "apiVersion": version} for item in found)
+                items += ({**item, "kind": kind, "apiVersion": version} for item in manifests)
     return Routing(tuple(items), tuple(forbidden))
 
 
@@ -68,10 +68,10 @@ def listed(api: Api) -> list[JsonObject]:
     return list(routing(api).items)
 
 
-def _served(api: Api, group: str, plurals: Mapping[str, str]) -> dict[str, str]:
+def _find_served_versions(api: Api, group: str, plurals: Mapping[str, str]) -> dict[str, str]:
     """Return the version in which each kind is served. A role forbids a list even of a kind that is absent."""
-    described = api.get(f"the API group {group}", f"/apis/{group}", optional=True) or {}
-    entries = [part(described, "preferredVersion"), *parts(described, "versions")] if described else []
+    api_group = api.get(f"the API group {group}", f"/apis/{group}", optional=True) or {}
+    entries = [part(api_group, "preferredVersion"), *parts(api_group, "versions")] if api_group else []
     served: dict[str, str] = {}
     for version in dict.fromkeys(entry["groupVersion"] for entry in entries):
         for resource in parts(api.get(f"the kinds of {version}", f"/apis/{version}") or {}, "resources"):

@@ -20,9 +20,9 @@ if TYPE_CHECKING:
 
 _PORT = 443
 _TOO_LARGE = 413
-_BROKEN = 500
+_SERVER_ERROR = 500
 _STATUS = re.compile(rb"HTTP/1\.\d (\d{3})\b")
-_LINE = 1000
+_MAX_LINE_BYTES = 1000
 _AWAITED = 10.0
 """Seconds to wait for a proxy to respond to the Content-Length header, which needs no body."""
 
@@ -36,7 +36,7 @@ class Announced:
     @property
     def accepted(self) -> bool:
         """Whether the server, or the application behind it, takes a body of this size."""
-        return not self.too_large and self.status < _BROKEN
+        return not self.too_large and self.status < _SERVER_ERROR
 
     @property
     def too_large(self) -> bool:
@@ -79,21 +79,21 @@ class Session:
         self.secure.settimeout(deadlines.scale_timeout(_AWAITED))
         try:
             self.secure.sendall(
-                _request("POST", self.host, f"Content-Length: {size}", "Expect: 100-continue")
+                _build_request("POST", self.host, f"Content-Length: {size}", "Expect: 100-continue")
             )
-            status = _answer(self.secure)
+            status = _read_status(self.secure)
         except (OSError, EOFError) as error:
-            return _failure(error, _AWAITED)
+            return _classify_or_raise(error, _AWAITED)
         return status if isinstance(status, NetworkFailure) else Announced(status)
 
     def status(self, timeout: float = 10.0) -> int | NetworkFailure:
         """Send a GET for "/" on this connection, and return the status of the answer."""
         self.secure.settimeout(deadlines.scale_timeout(timeout))
         try:
-            self.secure.sendall(_request("GET", self.host, "Connection: close"))
-            return _answer(self.secure)
+            self.secure.sendall(_build_request("GET", self.host, "Connection: close"))
+            return _read_status(self.secure)
         except (OSError, EOFError) as error:
-            return _failure(error, timeout)
+            return _classify_or_raise(error, timeout)
 
 
 @contextmanager
@@ -102,38 +102,38 @@ def session(
 ) -> Generator[Session | NetworkFailure, None, None]:
     """Open a connection to a website. roots: as for `ssl`. Raises CannotObserve as `Vantage.dial`."""
     context = trusting(roots)
-    with ExitStack() as opened:
+    with ExitStack() as stack:
         try:
-            plain = opened.enter_context(vantage.dial(host, _PORT, timeout=10.0))
-            secure = opened.enter_context(context.wrap_socket(plain, server_hostname=host))
+            plain = stack.enter_context(vantage.dial(host, _PORT, timeout=10.0))
+            secure = stack.enter_context(context.wrap_socket(plain, server_hostname=host))
         except OSError as error:
-            yield _failure(error, 10.0)
+            yield _classify_or_raise(error, 10.0)
         else:
             yield Session(host, secure)
 
 
 def announce(vantage: Vantage, host: str, size: int, roots: Path | None) -> Announced | NetworkFailure:
     """Announce a POST of `size` bytes to a website, as `Session.announce`."""
-    with session(vantage, host, roots) as opened:
-        return opened if isinstance(opened, NetworkFailure) else opened.announce(size)
+    with session(vantage, host, roots) as connection:
+        return connection if isinstance(connection, NetworkFailure) else connection.announce(size)
 
 
-def _request(method: str, host: str, *headers: str) -> bytes:
+def _build_request(method: str, host: str, *headers: str) -> bytes:
     return "\r\n".join([f"{method} / HTTP/1.1", f"Host: {host}", *headers, "", ""]).encode()
 
 
-def _answer(secure: ssl.SSLSocket) -> int | NetworkFailure:
+def _read_status(secure: ssl.SSLSocket) -> int | NetworkFailure:
     """Return the status of the next response. Raises EOFError if the peer closes the connection before."""
     line = b""
     while not line.endswith(b"\n"):
-        if len(line) > _LINE or not (more := secure.recv(1)):
+        if len(line) > _MAX_LINE_BYTES or not (byte := secure.recv(1)):
             raise EOFError
-        line += more
-    found = _STATUS.match(line)
-    return int(found[1]) if found else Malformed(f"not a response: {line[:40]!r}")
+        line += byte
+    match = _STATUS.match(line)
+    return int(match[1]) if match else Malformed(f"not a response: {line[:40]!r}")
 
 
-def _failure(error: Exception, after: float) -> NetworkFailure:
+def _classify_or_raise(error: Exception, after: float) -> NetworkFailure:
     failure = classify(error, after=after)
     if failure is None:
         raise error
