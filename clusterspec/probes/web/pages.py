@@ -106,9 +106,9 @@ class Page:
         if self.loops:
             return f"HTTP {self.response.status} in a loop of redirects, to {self.url.partition('?')[0]}"
         # A query may have a state or a code in it.
-        redirect_chain = "".join(f" → {location.partition('?')[0]}" for location in self.redirects)
+        chain = "".join(f" → {location.partition('?')[0]}" for location in self.redirects)
         barrier = self.barrier.description
-        return f"{self.response}{f', after{redirect_chain}' if redirect_chain else ''}{f' ({barrier})' if barrier else ''}"
+        return f"{self.response}{f', after{chain}' if chain else ''}{f' ({barrier})' if barrier else ''}"
 
 
 def visit(
