@@ -349,7 +349,7 @@ def test_runs_a_program_in_the_namespace(network: Network) -> None:
 def test_runs_a_program_behind_a_prefix(vantage: Vantage) -> None:
     done = vantage.run(("sh", "-c", "echo out; echo no >&2; exit 3"))
     assert (done.returncode, done.stdout, done.stderr) == (3, "out\n", "no\n")
-    assert str(done) == "`sh -c echo out; echo no >&2; exit 3` ended with 3: no"
+    assert str(done) == "`sh -c echo out; echo no >&2; exit 3` exited with status 3: no"
     assert vantage.run(("sh", "-c", "printf x >&2")).stderr == "x"
     assert vantage.run(("true",)).stderr == ""
 

@@ -75,7 +75,7 @@ def test_a_refused_token_is_renewed(home, staging, monkeypatch):
 @pytest.mark.parametrize(
     ("script", "more", "said"),
     [
-        ("echo the login has expired >&2; exit 3", {}, "ended with 3: the login has expired"),
+        ("echo the login has expired >&2; exit 3", {}, "exited with status 3: the login has expired"),
         ("echo hush", {}, "printed no ExecCredential"),
         (
             "",
@@ -97,7 +97,7 @@ def test_a_plugin_that_waits_holds_no_probe_and_is_not_started_again(home, stagi
     os.mkfifo(home / "browser")
     file = write(home / "config", staging, user=plugin(home, f"cat '{home}/browser'\n{token_for(300)}"))
     for _ in range(2):
-        with pytest.raises(CannotObserve, match=r"has not answered within 0\.03 s"):
+        with pytest.raises(CannotObserve, match=r"did not respond within 0\.03 s"):
             Api(file, HERE, timeout=0.01)
     (home / "browser").write_text("")
     identity(Api(file, HERE))
@@ -106,7 +106,7 @@ def test_a_plugin_that_waits_holds_no_probe_and_is_not_started_again(home, stagi
 
 def test_a_plugin_that_never_answers_is_ended(home, staging, monkeypatch):
     monkeypatch.setattr(kubeauth, "PLUGIN_SECONDS", 0.1)
-    with pytest.raises(CannotObserve, match=r"had not ended after 0\.1 s"):
+    with pytest.raises(CannotObserve, match=r"timed out after 0\.1 s"):
         Api(write(home / "config", staging, user=plugin(home, "sleep 600")), HERE)
 
 

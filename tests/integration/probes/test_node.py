@@ -46,7 +46,7 @@ def test_goes_through_kubectl(here: LocalVantage, kubectl: Path, tmp_path: Path)
     [
         ("echo 'Error from server (NotFound): pods \"probe-x\" not found' >&2; exit 1", "NotFound", 10),
         ("echo Linux; exit 0", "exit code 0 without output", 10),
-        ("exec sleep 30", r"it had not ended after 0\.3 s", 0.3),
+        ("exec sleep 30", r"it timed out after 0\.3 s", 0.3),
     ],
     ids=["no pod", "cut off", "hangs"],
 )

@@ -179,7 +179,7 @@ def test_finds_the_pod_behind_the_vip(api: Api, web: WebServer) -> None:
 
 def test_without_a_pod_or_a_service_it_cannot_be_observed(api: Api, web: WebServer) -> None:
     serve(web, pod("old", "False"))
-    with pytest.raises(CannotObserve, match="of 1 pods none is Ready"):
+    with pytest.raises(CannotObserve, match="none of its 1 pods is Ready"):
         probe.pod(api, "dns-system", VIP)
     with pytest.raises(CannotObserve, match="no Service of dns-system has this address"):
         probe.pod(api, "dns-system", "10.0.3.4")

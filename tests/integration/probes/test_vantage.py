@@ -45,7 +45,7 @@ def test_a_prefix_that_does_not_get_there_cannot_observe(
 def test_a_program_gets_its_input_and_a_deadline_holds_for_its_children_too(here: LocalVantage) -> None:
     assert here.run(("cat",), stdin=b"abc").stdout == "abc"
     began = time.monotonic()
-    with pytest.raises(CannotObserve, match=r"it had not ended after 0\.3 s"):
+    with pytest.raises(CannotObserve, match=r"it timed out after 0\.3 s"):
         here.run(("sh", "-c", "sleep 60 & sleep 60"), timeout=0.3)
     with pytest.raises(CannotObserve, match="No such file"):
         here.run(("/no/such/program",))
@@ -54,7 +54,7 @@ def test_a_program_gets_its_input_and_a_deadline_holds_for_its_children_too(here
 
 @pytest.mark.parametrize(("limit", "asked"), [(0.2, 60.0), (60.0, 0.2)])
 def test_the_shorter_of_two_limits_ends_a_program(here: LocalVantage, limit: float, asked: float) -> None:
-    with pytest.raises(CannotObserve, match=r"not ended after 0\.2 s"):
+    with pytest.raises(CannotObserve, match=r"timed out after 0\.2 s"):
         Limited(here, limit).run(("sleep", "60"), timeout=asked)
 
 

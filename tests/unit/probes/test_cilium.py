@@ -82,7 +82,7 @@ def failing(times):
             "connection refused",
         ),
         ({"cni-file": {"state": "Warning", "msg": "read-only"}}, "ComponentFailing", "cni-file: Warning"),
-        ({"stale": {"kubernetes": "2026-01-02T00:00:00Z"}}, "ComponentFailing", "has not answered"),
+        ({"stale": {"kubernetes": "2026-01-02T00:00:00Z"}}, "ComponentFailing", "has not responded"),
         ({"controllers": failing(3)}, "ControllerFailing", "sync: map is full"),
     ],
 )
@@ -156,7 +156,7 @@ def test_kube_proxy_and_an_agent_that_relies_on_it_are_named():
         "Pod kube-system/kube-proxy-x: KubeProxyRuns",
         "Node b: KubeProxyNotReplaced",
     ]
-    assert next(cilium.unreplaced(mixed)).remediation.startswith("Leave it until")
+    assert next(cilium.unreplaced(mixed)).remediation.startswith("Keep kube-proxy until")
     (needless,) = cilium.unreplaced(agents(*BOTH, pod("kube-proxy-x")))
     assert needless.remediation.startswith("Remove kube-proxy")
 

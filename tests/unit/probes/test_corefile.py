@@ -41,7 +41,7 @@ def test_reads_what_the_cluster_dns_runs_and_where_it_forwards_a_zone() -> None:
     assert found.measured.startswith(COREFILE)
     assert corefile.forwarded(api(PODS), "example.org") == "10.0.3.3"
     assert corefile.forwarded(api(PODS), "example.com") == ""
-    with pytest.raises(CannotObserve, match="no pod of it runs"):
+    with pytest.raises(CannotObserve, match="no CoreDNS pod is running"):
         corefile.cluster_dns(api(PODS[:1]), "kube-system")
 
 

@@ -38,5 +38,5 @@ def test_a_failure_names_its_cause(here, web, answer, heading, reason, says):
 
 
 def test_without_a_key_nothing_is_observed(here, web):
-    with pytest.raises(CannotObserve, match="demands an API key"):
+    with pytest.raises(CannotObserve, match="requires an API key"):
         scrape(here, web, "no key")

@@ -96,7 +96,7 @@ def test_a_wildcard_in_the_search_list_is_one_finding_before_any_firewall(client
         (found,) = misled.connecting(HOST, 443)
         assert (found.object, found.reason) == ("Name *.home.example", "WildcardSearched")
         assert found.message == (
-            "pods on every node have the search domain home.example, whose wildcard answers for outside names: "
+            "pods on every node have the search domain home.example, whose wildcard also matches external hostnames: "
             f"{HOST} is {WRONG} in a pod, and {RIGHT} on its node"
         )
         assert misled.resolving(HOST) == (found,)

@@ -47,7 +47,7 @@ def test_distinguishes_how_a_transfer_ends(here: LocalVantage, talking: Callable
     assert fetched(here, talking(transferring([OPENING], then=reset))) == CutAfterOpening("reset")
     assert fetched(here, talking(transferring([OPENING], [WWW]))) == Stalled("closed")
     assert fetched(here, talking(transferring())) == Truncated(
-        "the connection was closed before the opening SOA was whole"
+        "the connection was closed before the opening SOA was complete"
     )
 
 

@@ -289,7 +289,7 @@ def test_what_only_a_person_has(
 
 FAILING: Mapping[str, tuple[Answers, str]] = {
     "a wrong client secret": ({CALLBACK: page("Oops", 500)}, f"HTTP 500 at {CALLBACK}: Oops"),
-    "an error with the status 200": ({CALLBACK: page("Oops")}, "does not go on from its callback: Oops"),
+    "an error with the status 200": ({CALLBACK: page("Oops")}, "stays on its callback page: Oops"),
     "a cookie for another domain": (
         {**START, FRONT: BUTTON, CALLBACK: redirect("/")},
         f"HTTP 403 at {FRONT}",
@@ -314,7 +314,7 @@ def test_the_account_does_not_arrive(sign_in: SignIn, answers: Answers, words: s
 def test_the_password_is_typed_only_at_the_named_provider(sign_in: SignIn, served: Sites) -> None:
     outcome = sign_in({}, account=Account(OTHER, "anna", RIGHT))
     assert str(outcome).endswith(
-        f"the login goes on at {PROVIDER}, and the password is typed only at {OTHER}"
+        f"the login continues at {PROVIDER}, but the password is only entered at {OTHER}"
     )
     assert sent(served, RIGHT) == sent(served, "anna") == []
 
