@@ -27,7 +27,7 @@ OTLP_PORT = 4318
 
 @dataclass(frozen=True, slots=True)
 class Answered:
-    """A web server answered. itself: the answer has the mark of the expected product."""
+    """A web server's response. itself: whether it contains the marker of the expected product."""
 
     status: int
     itself: bool
@@ -53,7 +53,7 @@ MARKS = {
     "Syncthing": ("/", b'ng-app="syncthing"'),
     "qBittorrent": ("/", b"qBittorrent"),
 }
-"""The path that each product answers without a login, and a text in that answer; white space does not count."""
+"""For each product, a path that needs no login and a marker text in its response. Whitespace is ignored."""
 PORTS = {
     "ActivityWatch": 5600,
     "Bazarr": 6767,
@@ -98,7 +98,7 @@ def product(
 
 
 def answered(status: int, body: bytes, name: str) -> Answered:
-    """Return whether an answer is one of this product."""
+    """Check whether a response comes from the named product."""
     start = " ".join(body[:120].decode(errors="replace").split())
     marked = b"".join(MARKS[name][1].split()) in b"".join(body.split())
     return Answered(status, status == _OK and marked, start)
@@ -131,13 +131,13 @@ def send_span(
 
 def printed(vantage: Vantage, command: Sequence[str], folder: Path) -> tuple[str, ...]:
     """Return the lines that a command prints in a folder, in at most 30 s. Raises CannotObserve if it fails."""
-    done = vantage.run(["sh", "-c", 'cd "$0" && exec "$@"', str(folder), *command])
-    if done.returncode:
-        raise CannotObserve(f"the output of {command[0]}", vantage.name, str(done))
-    return tuple(line for line in done.stdout.splitlines() if line.strip())
+    process = vantage.run(["sh", "-c", 'cd "$0" && exec "$@"', str(folder), *command])
+    if process.returncode:
+        raise CannotObserve(f"the output of {command[0]}", vantage.name, str(process))
+    return tuple(line for line in process.stdout.splitlines() if line.strip())
 
 
 def volume_names(api: Api) -> tuple[str, ...]:
     """Return the names of the PersistentVolumes. Raises CannotObserve."""
-    found = api.list("the PersistentVolumes", "/api/v1/persistentvolumes", metadata=True)
-    return tuple(each["metadata"]["name"] for each in found)
+    volumes = api.list("the PersistentVolumes", "/api/v1/persistentvolumes", metadata=True)
+    return tuple(volume["metadata"]["name"] for volume in volumes)

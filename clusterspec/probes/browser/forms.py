@@ -1,7 +1,7 @@
-"""What a person would do on a page of an unknown provider, decided from the screen alone.
+"""Choose the fields and buttons to use on the login page of an unknown identity provider.
 
-Fields are known by their type and by the hints for password managers. Buttons are known by their English labels, which
-the browser asks for; in another language, the only button that sends a form is taken.
+Fields are recognized by their type and their password manager hints. Buttons are recognized by their labels, which
+the browser requests in English. In other languages, a page's only submit button is used.
 """
 
 from __future__ import annotations
@@ -17,32 +17,32 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Control, Screen
 
 
-def _words(pattern: str) -> re.Pattern[str]:
+def _compile_words(pattern: str) -> re.Pattern[str]:
     return re.compile(rf"(?<![a-z])(?:{pattern})(?![a-z])", re.IGNORECASE)
 
 
-_NAME = _words(r"user\w*|login\w*|e-?mail|account|identifier|uid\w*")
-_CODE = _words(r"one-time-code|t?otp|2fa|mfa|code|passcode|token|numeric")
-_PASSKEY = _words(r"passkeys?|security keys?|webauthn|fido2?")
-_SECOND_FACTOR = _words(
+_NAME = _compile_words(r"user\w*|login\w*|e-?mail|account|identifier|uid\w*")
+_CODE = _compile_words(r"one-time-code|t?otp|2fa|mfa|code|passcode|token|numeric")
+_PASSKEY = _compile_words(r"passkeys?|security keys?|webauthn|fido2?")
+_SECOND_FACTOR = _compile_words(
     r"(?:two|2|second|multi)[ -](?:factor|step)|2fa|mfa|t?otp|one-time (?:password|code)|authenticator"
 )
-_BY_PASSWORD = _words(r"password|e-?mail|username|ldap|local")
-_LATER = _words(r"skip|not now|later")
-_ONWARD = _words(
+_BY_PASSWORD = _compile_words(r"password|e-?mail|username|ldap|local")
+_SKIP_LABELS = _compile_words(r"skip|not now|later")
+_CONTINUE_LABELS = _compile_words(
     r"accept|allow|approve|authori[sz]e|grant|agree|confirm|proceed|continue|next|yes|ok|submit|(?:sign|log) ?in"
 )
-_NEVER = _words(
+_UNSAFE_LABELS = _compile_words(
     r"cancel|deny|decline|reject|no|don.?t|do not|back|return|again|forgot\w*|reset|recover\w*|change|delete|remove"
     r"|register|create|sign ?up|(?:sign|log) ?out|show|hide|toggle|another|different"
 )
-"""What leaves a login, or changes an account."""
-_LONGEST_LABEL = 60
+"""Labels of buttons that abandon the login or modify the account."""
+_MAX_LABEL_LENGTH = 60
 
 
 @dataclass(frozen=True, slots=True)
 class Fields:
-    """The fields of a screen by their meaning. further: those that must be filled, and are none of the others."""
+    """The input fields of a page, classified by purpose. further: any other required fields."""
 
     name: Control | None = None
     password: Control | None = None
@@ -52,13 +52,13 @@ class Fields:
 
 
 def fields_of(screen: Screen) -> Fields:
-    """Sort the fields of a screen."""
-    secret = [control for control in screen.fields if control.type == "password"]
+    """Classify the input fields of a page."""
+    masked_fields = [control for control in screen.fields if control.type == "password"]
     codes = [control for control in screen.fields if _is_code(control)]
-    passwords = [control for control in secret if control not in codes]
+    passwords = [control for control in masked_fields if control not in codes]
     password = passwords[0] if passwords else None
-    texts = [control for control in screen.fields if control not in secret and control not in codes]
-    name = _name_among(texts, password)
+    texts = [control for control in screen.fields if control not in masked_fields and control not in codes]
+    name = _find_username_field(texts, password)
     others = (control for control in screen.fields if control not in (name, *passwords))
     further = tuple(control for control in others if control.required and not control.filled)
     # Some login forms say "new-password" only to keep a browser from filling them.
@@ -67,30 +67,32 @@ def fields_of(screen: Screen) -> Fields:
 
 
 def submit_button(screen: Screen, last: Control) -> Control | None:
-    """Return the button that sends the fields; None if Enter in the last one does."""
+    """Return the submit button, or None if pressing Enter in the last field submits the form."""
     if last.submits:
         return None
-    after = [
-        button for button in _harmless(screen) if button.index > last.index and not _is_other_way(button)
+    following_buttons = [
+        button
+        for button in _list_safe_buttons(screen)
+        if button.index > last.index and not _is_other_login_method(button)
     ]
-    return next((button for button in after if _ONWARD.search(button.label)), None)
+    return next((button for button in following_buttons if _CONTINUE_LABELS.search(button.label)), None)
 
 
 def login_offer(screen: Screen, pressed: Collection[str]) -> Control | None:
-    """Return the control by which a website offers a login, a provider's first. pressed: labels to leave out."""
+    """Return a website's login button, preferring SSO. pressed: the keys of buttons to skip."""
     has_password = fields_of(screen).password is not None
-    least = offers.SINGLE_SIGN_ON if has_password else offers.ANY_LOGIN
+    min_rank = offers.SINGLE_SIGN_ON if has_password else offers.ANY_LOGIN
     ranked = [
         (offers.rank(button.label, button.url), button)
         for button in screen.buttons
         if key_of(button) not in pressed
     ]
     best = max(ranked, key=lambda entry: entry[0], default=None)
-    return best[1] if best and best[0] >= least else None
+    return best[1] if best and best[0] >= min_rank else None
 
 
 def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
-    """Return whether a website's page is for somebody without a session. offered: what it showed to a stranger."""
+    """Return whether a page is a signed-out page. offered: the login buttons seen before signing in."""
     if any(offers.is_sign_out(button.label, button.url) for button in screen.buttons):
         return False
     return fields_of(screen).password is not None or any(
@@ -99,26 +101,28 @@ def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
 
 
 def way_to_password(screen: Screen, pressed: Collection[str]) -> Control | None:
-    """Return the choice that leads to a password, on a page without fields."""
-    buttons = [button for button in _harmless(screen) if key_of(button) not in pressed]
-    plain = [button for button in buttons if not _is_other_way(button)]
-    named = [button for button in plain if _BY_PASSWORD.search(button.label)]
-    return next(iter(named), None) or _onward(plain, buttons)
+    """Return the button that selects password login on a page without fields."""
+    buttons = [button for button in _list_safe_buttons(screen) if key_of(button) not in pressed]
+    plain = [button for button in buttons if not _is_other_login_method(button)]
+    password_buttons = [button for button in plain if _BY_PASSWORD.search(button.label)]
+    return next(iter(password_buttons), None) or _find_continue_button(plain, buttons)
 
 
 def way_to_website(screen: Screen, pressed: Collection[str]) -> Control | None:
-    """Return the button of a page after the password: one that puts an offer off, or consents."""
+    """Return the button that skips a prompt or grants consent after the password was submitted."""
     buttons = [button for button in screen.buttons if key_of(button) not in pressed]
-    if later := next((button for button in buttons if _LATER.search(button.label)), None):
-        return later
-    if screen.fields or _further_factor(screen):
+    if skip_button := next((button for button in buttons if _SKIP_LABELS.search(button.label)), None):
+        return skip_button
+    if screen.fields or _detect_second_factor(screen):
         return None
-    harmless = [button for button in _harmless(screen) if button in buttons]
-    return _onward([button for button in harmless if not button.url], buttons) or _onward(harmless, [])
+    harmless = [button for button in _list_safe_buttons(screen) if button in buttons]
+    return _find_continue_button(
+        [button for button in harmless if not button.url], buttons
+    ) or _find_continue_button(harmless, [])
 
 
 def beyond_a_password(screen: Screen, *, after_password: bool) -> str:
-    """Return what a page asks for that a name and a password cannot give; "" for nothing."""
+    """Describe any input that a page requires besides a username and password, or return ""."""
     fields = fields_of(screen)
     if fields.new_password:
         return "a new password"
@@ -129,10 +133,10 @@ def beyond_a_password(screen: Screen, *, after_password: bool) -> str:
         labels = ", ".join(repr(control.label or control.hints) for control in unknown)
         # A provider that starts again after a wrong password asks for the name.
         return "" if screen.fields == [fields.name] else f"more than a name and a password ({labels})"
-    return "" if fields.name and not fields.code else _further_factor(screen)
+    return "" if fields.name and not fields.code else _detect_second_factor(screen)
 
 
-def _further_factor(screen: Screen) -> str:
+def _detect_second_factor(screen: Screen) -> str:
     text = " ".join(screen.lines)
     if screen.passkey:
         return "a passkey"
@@ -142,19 +146,19 @@ def _further_factor(screen: Screen) -> str:
 
 
 def key_of(button: Control) -> str:
-    """Return what tells a button from the others, also on a later page."""
+    """Return a key that identifies a button across page loads."""
     return f"{button.label} {offers.path_of(button.url)}".strip()
 
 
 def _is_code(control: Control) -> bool:
-    said = f"{control.hints} {control.label}"
+    description = f"{control.hints} {control.label}"
     if control.type == "password":
         return "one-time-code" in control.hints
-    return bool(_CODE.search(said)) and not _NAME.search(control.hints)
+    return bool(_CODE.search(description)) and not _NAME.search(control.hints)
 
 
-def _name_among(texts: Sequence[Control], password: Control | None) -> Control | None:
-    """One that is called so; else the field before the password, or the only one."""
+def _find_username_field(texts: Sequence[Control], password: Control | None) -> Control | None:
+    """Return the field labelled as a username, else the field before the password, else the only field."""
     for control in texts:
         if control.type == "email" or _NAME.search(f"{control.hints} {control.label}"):
             return control
@@ -163,20 +167,22 @@ def _name_among(texts: Sequence[Control], password: Control | None) -> Control |
     return next((control for control in reversed(texts) if control.index < password.index), None)
 
 
-def _harmless(screen: Screen) -> list[Control]:
+def _list_safe_buttons(screen: Screen) -> list[Control]:
     return [
         button
         for button in screen.buttons
-        if len(button.label) <= _LONGEST_LABEL and not _NEVER.search(button.label)
+        if len(button.label) <= _MAX_LABEL_LENGTH and not _UNSAFE_LABELS.search(button.label)
     ]
 
 
-def _is_other_way(button: Control) -> bool:
+def _is_other_login_method(button: Control) -> bool:
     return bool(_PASSKEY.search(button.label) or _SECOND_FACTOR.search(button.label))
 
 
-def _onward(candidates: Sequence[Control], buttons: Sequence[Control]) -> Control | None:
-    """Return the first that says "go on", or else the only one of all buttons that sends a form."""
-    sending = [button for button in buttons if button.submits]
-    only = [button for button in sending if len(sending) == 1 and button in candidates]
-    return next(iter([button for button in candidates if _ONWARD.search(button.label)] or only), None)
+def _find_continue_button(candidates: Sequence[Control], buttons: Sequence[Control]) -> Control | None:
+    """Return the first candidate with a label such as "Continue", or else the page's only submit button."""
+    submit_buttons = [button for button in buttons if button.submits]
+    sole_submit = [button for button in submit_buttons if len(submit_buttons) == 1 and button in candidates]
+    return next(
+        iter([button for button in candidates if _CONTINUE_LABELS.search(button.label)] or sole_submit), None
+    )

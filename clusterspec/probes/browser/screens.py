@@ -1,6 +1,6 @@
-"""What a person sees in a window, on a page of any product: its text, its fields and its buttons, also in shadow trees.
+"""Read the visible text, fields and buttons of any web page, including its shadow DOM.
 
-Login pages have hidden fields for password managers, so only what is visible counts.
+Hidden elements are ignored, because login pages have hidden fields for password managers.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _NOTE_PASSKEYS = """(() => {
         };
     }
 })()"""
-_READ = """() => {
+_READ_PAGE_SCRIPT = """() => {
     const children = node => node.shadowRoot?.childNodes
         ?? (node.assignedNodes?.({flatten: true}).length ? node.assignedNodes({flatten: true}) : node.childNodes);
     const shown = element => {
@@ -72,16 +72,16 @@ _READ = """() => {
     const facts = {url: location.href, title: document.title, lines, controls, passkey: !!window.clusterspecPasskey};
     return {facts, elements: found.map(control => control.node)};
 }"""
-_LOOK_MILLISECONDS = 150
+_POLL_MILLISECONDS = 150
 _LONGEST_REQUEST_SECONDS = 20.0
-"""A request of a script that takes longer is a stream, for which nobody waits."""
+"""A script request that takes longer than this is treated as a stream and is not awaited."""
 
 
 @dataclass(frozen=True, slots=True)
 class Control:
     """A visible field, link or button.
 
-    type: "button", or that of the field. hints: its name, id, `autocomplete` and `inputmode`.
+    type: "button", or the input type. hints: its name, id, `autocomplete` and `inputmode`.
     submits: a button sends its form; a field's form has such a button, so that Enter sends it.
     """
 
@@ -97,7 +97,7 @@ class Control:
 
 @dataclass(frozen=True, slots=True)
 class Screen:
-    """One look at a page. lines: its text. passkey: it has asked the browser for one."""
+    """A snapshot of a page. lines: the visible text. passkey: whether the page requested a passkey."""
 
     url: str = field(repr=False)
     title: str = field(default="", compare=False)
@@ -112,17 +112,17 @@ class Screen:
 
     @property
     def fields(self) -> list[Control]:
-        """What can be typed in."""
+        """The input fields."""
         return [control for control in self.controls if control.type != "button"]
 
     @property
     def buttons(self) -> list[Control]:
-        """What can be clicked."""
+        """The buttons and links."""
         return [control for control in self.controls if control.type == "button"]
 
 
 class Window:
-    """Watches a visitor's window, and those that it opens. visited: the URLs of their pages, also of redirects."""
+    """Tracks a visitor's window and its popups. visited: all page URLs, including redirects."""
 
     def __init__(self, visitor: Visitor) -> None:
         self.visitor = visitor
@@ -133,10 +133,10 @@ class Window:
         self._read: JSHandle | None = None
         context = visitor.context
         context.add_init_script(_NOTE_PASSKEYS)
-        context.on("request", self._started)
-        context.on("response", self._answered)
-        context.on("requestfinished", self._finished)
-        context.on("requestfailed", self._failed)
+        context.on("request", self._on_request)
+        context.on("response", self._on_response)
+        context.on("requestfinished", self._on_request_finished)
+        context.on("requestfailed", self._on_request_failed)
 
     @property
     def page(self) -> Page:
@@ -147,22 +147,22 @@ class Window:
 
     @property
     def is_loading(self) -> bool:
-        """Whether a page, a script or an answer to one is on its way."""
-        return bool(self._awaited())
+        """Whether a page, a script or a script's request is still loading."""
+        return bool(self._list_pending_requests())
 
     @property
     def is_changing(self) -> bool:
-        """Likewise, but without what a script only reads: pages do that all the time."""
+        """Like `is_loading`, but ignores GET requests from scripts, which many pages send continuously."""
         return any(
             request.resource_type in {"document", "script"} or request.method != "GET"
-            for request in self._awaited()
+            for request in self._list_pending_requests()
         )
 
     def look(self) -> Screen | None:
-        """Return the screen after a moment; None while one page replaces another."""
+        """Wait briefly and return a snapshot of the page, or None during a navigation."""
         try:
-            self.page.wait_for_timeout(_LOOK_MILLISECONDS)
-            self._read = self.page.evaluate_handle(_READ)
+            self.page.wait_for_timeout(_POLL_MILLISECONDS)
+            self._read = self.page.evaluate_handle(_READ_PAGE_SCRIPT)
             facts = cast("dict[str, Any]", self._read.evaluate("read => read.facts"))
         except BrowserError:
             if self.visitor.page.is_closed():
@@ -172,15 +172,22 @@ class Window:
         return Screen(facts["url"], facts["title"], tuple(facts["lines"]), controls, facts["passkey"])
 
     def element(self, control: Control) -> ElementHandle:
-        """Return a control of the last look. It is bound to that page, so nothing can be typed into a later one."""
+        """Return the element for a control in the last snapshot.
+
+        The handle is bound to that page, so input cannot reach a later page.
+        """
         read = cast("JSHandle", self._read)
         return cast("ElementHandle", read.evaluate_handle("(read, at) => read.elements[at]", control.index))
 
-    def _awaited(self) -> list[Request]:
+    def _list_pending_requests(self) -> list[Request]:
         oldest = time.monotonic() - _LONGEST_REQUEST_SECONDS
-        return [request for request, began in self._pending.items() if began > oldest or _is_page(request)]
+        return [
+            request
+            for request, started_at in self._pending.items()
+            if started_at > oldest or _is_page(request)
+        ]
 
-    def _started(self, request: Request) -> None:
+    def _on_request(self, request: Request) -> None:
         if _is_page(request):
             self.visited.append(request.url)
             # The requests of a page that is left may never end.
@@ -188,21 +195,21 @@ class Window:
         if _is_page(request) or request.resource_type in {"script", "xhr", "fetch"}:
             self._pending[request] = time.monotonic()
 
-    def _answered(self, response: Response) -> None:
+    def _on_response(self, response: Response) -> None:
         if _is_page(response.request):
             self.status, self.failure = response.status, ""
 
-    def _finished(self, request: Request) -> None:
+    def _on_request_finished(self, request: Request) -> None:
         self._pending.pop(request, None)
 
-    def _failed(self, request: Request) -> None:
-        self._finished(request)
+    def _on_request_failed(self, request: Request) -> None:
+        self._on_request_finished(request)
         if _is_page(request) and "ERR_ABORTED" not in (request.failure or ""):
             self.failure = f"{place(request.url)} does not load: {request.failure}"
 
 
 def _is_page(request: Request) -> bool:
-    """The first request of a new window has no frame yet."""
+    """Return whether a request is a top-level navigation. A new window's first request has no frame yet."""
     if not request.is_navigation_request():
         return False
     with suppress(BrowserError):

@@ -1,4 +1,4 @@
-"""Names as a program in a pod resolves them, by the search list of its resolv.conf; and wildcards that mislead it."""
+"""Resolve hostnames with a pod's resolv.conf search list, and detect wildcard records that hijack lookups."""
 
 from __future__ import annotations
 
@@ -21,17 +21,17 @@ if TYPE_CHECKING:
 
 WILDCARD_IN_ZONE = Rule(
     "WildcardAnswers",
-    summary="A wildcard answers every unknown name of the domain.",
-    remediation="If it is meant, accept this finding; otherwise replace it by a record for each name.",
+    summary="A wildcard DNS record matches every unknown hostname in the domain.",
+    remediation="Replace the wildcard with a record for each hostname, or accept this finding if it is intended.",
     failing="The zone has `*.example.org`.",
     harmless="The zone has a wildcard only below `apps.example.org`.",
 )
 WILDCARD_IN_SEARCH_LIST = Rule(
     "WildcardSearched",
-    summary="Pods have a search domain with a wildcard, and get its address for outside names.",
-    remediation="Take the domain out of the search list of the nodes, or delete the wildcard.",
-    failing="In a pod, `github.com` has the address of the ingress controller.",
-    harmless="The domain has a wildcard, and is in no search list.",
+    summary="A pod search domain has a wildcard record, so external hostnames resolve to the wrong address.",
+    remediation="Remove the domain from the nodes' DNS search list, or delete the wildcard record.",
+    failing="In a pod, `github.com` resolves to the address of the ingress controller.",
+    harmless="The domain has a wildcard record but is not in any search list.",
 )
 
 
@@ -41,7 +41,7 @@ _NDOTS = re.compile(r"ndots:(\d+)")
 
 @dataclass(frozen=True, slots=True)
 class ResolvConf:
-    """What resolv.conf(5) says. ndots: a name with fewer dots is first tried below each domain of `search`."""
+    """A parsed resolv.conf(5). ndots: names with fewer dots are tried with each `search` domain first."""
 
     servers: tuple[str, ...]
     search: tuple[str, ...] = ()
@@ -50,19 +50,19 @@ class ResolvConf:
     @classmethod
     def parse(cls, text: str) -> ResolvConf:
         """Read the file; of several lines `search` or `domain`, the last one counts."""
-        found = cls(())
+        config = cls(())
         for line in text.splitlines():
             match line.split():
                 case ["nameserver", server, *_]:
-                    found = replace(found, servers=(*found.servers, server))
+                    config = replace(config, servers=(*config.servers, server))
                 case ["search" | "domain", *domains]:
-                    named = (domain.rstrip(".").lower() for domain in domains)
-                    found = replace(found, search=tuple(filter(None, named)))
+                    normalized = (domain.rstrip(".").lower() for domain in domains)
+                    config = replace(config, search=tuple(filter(None, normalized)))
                 case ["options", *_] if ndots := _NDOTS.findall(line):
-                    found = replace(found, ndots=int(ndots[-1]))
+                    config = replace(config, ndots=int(ndots[-1]))
                 case _:
                     pass
-        return found
+        return config
 
     def order(self, name: str) -> tuple[str, ...]:
         """Return the domains below which a name is tried, in turn; "" for the name itself."""
@@ -73,7 +73,7 @@ class ResolvConf:
 
 @dataclass(frozen=True, slots=True)
 class Lookup:
-    """What a program gets for a name.
+    """The result of resolving a hostname with the search list.
 
     domain: the search domain below which it was answered; "" for none.
     by_wildcard: a made-up name is answered there too.
@@ -101,41 +101,52 @@ def look_up(vantage: Vantage, name: str, *, timeout: float = 5.0) -> Lookup | Ne
     """
     if _is_address(name):
         return Lookup(name, (name,), as_written=(name,))
-    done = vantage.run(["cat", "/etc/resolv.conf"])
-    settings = ResolvConf.parse(done.stdout)
-    if done.returncode or not settings.servers:
-        raise CannotObserve("its resolv.conf", vantage.name, done.stderr.strip() or "it names no server")
+    process = vantage.run(["cat", "/etc/resolv.conf"])
+    settings = ResolvConf.parse(process.stdout)
+    if process.returncode or not settings.servers:
+        raise CannotObserve("its resolv.conf", vantage.name, process.stderr.strip() or "it names no server")
     *first, last = settings.servers
     for server in first:
-        if isinstance(found := _at(vantage, server, settings, name, timeout), Lookup):
-            return found
-    return _at(vantage, last, settings, name, timeout)
+        if isinstance(lookup := _resolve_at_server(vantage, server, settings, name, timeout), Lookup):
+            return lookup
+    return _resolve_at_server(vantage, last, settings, name, timeout)
 
 
-def _at(
+def _resolve_at_server(
     vantage: Vantage, server: str, settings: ResolvConf, name: str, timeout: float
 ) -> Lookup | NetworkFailure:
     # One question first: a silent server would cost a timeout for each of the others.
     if isinstance(first := dns.query(vantage, server, name, "A", timeout=timeout), NetworkFailure):
         return first
-    tried = {domain: f"{name}.{domain}" for domain in settings.order(name)} | {"": name}
-    questions = [(each, rdtype) for each in tried.values() for rdtype in _TYPES]
+    candidates = {domain: f"{name}.{domain}" for domain in settings.order(name)} | {"": name}
+    questions = [(hostname, rdtype) for hostname in candidates.values() for rdtype in _TYPES]
     answers = dns.queries(vantage, server, questions, timeout=timeout, recurse=True)
-    by_domain = {domain: [answers[each, rdtype] for rdtype in _TYPES] for domain, each in tried.items()}
-    domain = next((domain for domain, found in by_domain.items() if _records(found)), "")
-    found = Lookup(
-        name, _addresses(by_domain[domain]), "", as_written=_addresses(by_domain[""]), ndots=settings.ndots
+    by_domain = {
+        domain: [answers[hostname, rdtype] for rdtype in _TYPES] for domain, hostname in candidates.items()
+    }
+    domain = next(
+        (domain for domain, domain_answers in by_domain.items() if _collect_records(domain_answers)), ""
     )
-    if domain := _searched(name, domain, by_domain[domain]):
+    lookup = Lookup(
+        name,
+        _collect_addresses(by_domain[domain]),
+        "",
+        as_written=_collect_addresses(by_domain[""]),
+        ndots=settings.ndots,
+    )
+    if domain := _find_matched_domain(name, domain, by_domain[domain]):
         unknown = [(made_up(domain), rdtype) for rdtype in _TYPES]
-        below = dns.queries(vantage, server, unknown, timeout=timeout, recurse=True)
-        return replace(found, domain=domain, by_wildcard=bool(_records(below.values())))
-    return found
+        wildcard_answers = dns.queries(vantage, server, unknown, timeout=timeout, recurse=True)
+        return replace(lookup, domain=domain, by_wildcard=bool(_collect_records(wildcard_answers.values())))
+    return lookup
 
 
-def _searched(name: str, domain: str, answers: Iterable[Answer | NetworkFailure]) -> str:
-    """CoreDNS' plug-in autopath walks the search list itself, and answers the first question with an alias."""
-    aliases = (record.split(" ") for record in _records(answers) if " CNAME " in record)
+def _find_matched_domain(name: str, domain: str, answers: Iterable[Answer | NetworkFailure]) -> str:
+    """Return the search domain that matched.
+
+    The CoreDNS autopath plugin walks the search list itself and answers the first query with a CNAME.
+    """
+    aliases = (record.split(" ") for record in _collect_records(answers) if " CNAME " in record)
     for owner, _, target in aliases if domain else ():
         if owner.lower() == f"{name}.{domain}.".lower() and target.lower().startswith(f"{name.lower()}."):
             return target[len(name) :].strip(".").lower()
@@ -143,57 +154,60 @@ def _searched(name: str, domain: str, answers: Iterable[Answer | NetworkFailure]
 
 
 def made_up(domain: str) -> str:
-    """Return a name below a domain that only a wildcard answers, and that no cache has."""
+    """Return a random, uncached hostname in a domain that only a wildcard can match."""
     return f"unknown-{secrets.token_hex(4)}.{domain}"
 
 
 def misleading(lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, ...]]) -> Iterator[Finding]:
-    """Yield each wildcard that gives pods another address than their node gets. Both by node.
+    """Yield each wildcard that makes pods resolve a hostname differently from their node.
 
-    Where the node has no answer, that of cluster DNS for the name itself counts. A name that has none either is meant
-    to be found by the search list.
+    Both arguments are keyed by node. If the node has no answer, the cluster DNS answer for the exact name is used. A
+    name with neither is assumed to rely on the search list.
     """
     misled: dict[str, dict[str, tuple[str, ...]]] = {}
-    for node, found in sorted(lookups.items()):
-        right = at_node.get(node) or found.as_written
-        if found.by_wildcard and right and set(right).isdisjoint(found.addresses):
-            misled.setdefault(found.domain, {})[node] = right
+    for node, lookup in sorted(lookups.items()):
+        expected = at_node.get(node) or lookup.as_written
+        if lookup.by_wildcard and expected and set(expected).isdisjoint(lookup.addresses):
+            misled.setdefault(lookup.domain, {})[node] = expected
     for domain, nodes in misled.items():
         node = next(iter(nodes))
-        found, where = lookups[node], "every node" if nodes.keys() == lookups.keys() else ", ".join(nodes)
-        said = (
-            f"pods on {where} have the search domain {domain}, whose wildcard answers for outside names: "
-            f"{found.name} is {', '.join(found.addresses) or 'an alias without an address'} in a pod, "
+        lookup, node_names = (
+            lookups[node],
+            "every node" if nodes.keys() == lookups.keys() else ", ".join(nodes),
+        )
+        message = (
+            f"pods on {node_names} have the search domain {domain}, whose wildcard also matches external hostnames: "
+            f"{lookup.name} is {', '.join(lookup.addresses) or 'an alias without an address'} in a pod, "
             f"and {', '.join(nodes[node])} on its node"
         )
         advice = (
-            f"Take {domain} out of the search list of the nodes, or delete the wildcard. "
-            "A pod keeps its search list until it is replaced."
+            f"Remove {domain} from the nodes' DNS search list, or delete the wildcard record. "
+            "Existing pods keep their search list until they are recreated."
         )
-        evidence = f"With ndots:{found.ndots}, a pod asks for {found.name}.{domain} before {found.name}."
+        evidence = f"With ndots:{lookup.ndots}, a pod asks for {lookup.name}.{domain} before {lookup.name}."
         yield Finding.of(
-            WILDCARD_IN_SEARCH_LIST, Ref("Name", "", f"*.{domain}"), said, evidence, remediation=advice
+            WILDCARD_IN_SEARCH_LIST, Ref("Name", "", f"*.{domain}"), message, evidence, remediation=advice
         )
 
 
 def wildcard_of(domain: str, answers: Iterable[Answer | NetworkFailure]) -> Iterator[Finding]:
-    """Yield the wildcard of a domain, if its name server has answered for a name that is `made_up`."""
-    if records := _records(answers):
+    """Yield a finding if the domain's name server returned records for a random hostname."""
+    if records := _collect_records(answers):
         data = ", ".join(dict.fromkeys(record.split(" ", 2)[2] for record in records))
-        said = (
+        message = (
             f"a wildcard answers every unknown name with {data}; "
-            f"a pod with the search domain {domain} would get that for outside names too"
+            f"a pod with the search domain {domain} would resolve external hostnames to it too"
         )
-        yield Finding.of(WILDCARD_IN_ZONE, Ref("Name", "", f"*.{domain}"), said)
+        yield Finding.of(WILDCARD_IN_ZONE, Ref("Name", "", f"*.{domain}"), message)
 
 
-def _records(answers: Iterable[Answer | NetworkFailure]) -> list[str]:
-    good = (answer for answer in answers if isinstance(answer, Answer) and answer.rcode == "NOERROR")
-    return [record for answer in good for record in answer.records]
+def _collect_records(answers: Iterable[Answer | NetworkFailure]) -> list[str]:
+    successful = (answer for answer in answers if isinstance(answer, Answer) and answer.rcode == "NOERROR")
+    return [record for answer in successful for record in answer.records]
 
 
-def _addresses(answers: Iterable[Answer | NetworkFailure]) -> tuple[str, ...]:
-    fields = (record.split(" ", 2) for record in _records(answers))
+def _collect_addresses(answers: Iterable[Answer | NetworkFailure]) -> tuple[str, ...]:
+    fields = (record.split(" ", 2) for record in _collect_records(answers))
     return tuple(sorted({data for _, rdtype, data in fields if rdtype in _TYPES}))
 
 

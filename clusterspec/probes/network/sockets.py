@@ -1,4 +1,4 @@
-"""Where the pods of Services listen, by the kernel of their nodes: no connection is made, so no policy hides it."""
+"""Read the listening sockets of Service backends from their nodes' kernels, unaffected by network policies."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ from clusterspec.probes.vantage import Vantage
 
 LISTENS_ON_LOOPBACK = Rule(
     "ListensOnLoopback",
-    summary="The pods of a Service listen at its targetPort only on a loopback address.",
-    remediation="Let the program listen on all addresses.",
+    summary="A Service's pods listen on its targetPort only on a loopback address.",
+    remediation="Configure the application to listen on all addresses.",
     failing="The program binds to 127.0.0.1.",
-    harmless="It binds to 127.0.0.1 at a port that the Service does not use.",
+    harmless="The program binds to 127.0.0.1 on a port that the Service does not use.",
 )
 NOTHING_LISTENS = Rule(
     "NothingListens",
-    summary="No pod of a Service has a socket at any of its targetPorts.",
-    remediation="Correct the port of either.",
-    failing="The Service leads to 8080, and the program listens on 80.",
-    harmless="The Service has a second port, of a feature that is switched off.",
+    summary="None of a Service's pods listens on any of its targetPorts.",
+    remediation="Make the Service's targetPort match the port that the application listens on.",
+    failing="The Service targets port 8080, but the program listens on port 80.",
+    harmless="The Service has a second port for a disabled feature.",
 )
 
 
@@ -44,14 +44,14 @@ for id; do
   echo "$id" $(cat "/proc/$pid/net/tcp" "/proc/$pid/net/tcp6" | awk '$4 == "0A" {print $2}')
 done 2>/dev/null
 """
-_STARTING = timedelta(minutes=1)
+_STARTUP_GRACE = timedelta(minutes=1)
 """A pod without a probe is ready before it listens."""
 Socket = tuple[IPv4Address | IPv6Address, int]
 
 
 @dataclass(frozen=True, slots=True)
 class Backend:
-    """A ready pod of a Service. ports: those of TCP to which the Service leads. new: it has just become ready."""
+    """A ready pod behind a Service. ports: the Service's TCP target ports. new: the pod only just became ready."""
 
     service: Ref
     pod: Ref
@@ -62,75 +62,95 @@ class Backend:
 
 
 def backends(api: Api) -> list[Backend]:
-    """Return them, without those of headless Services, whose ports may be for show, and of sandboxed pods."""
+    """Return all Service backends, except sandboxed pods and headless Services, whose ports may be unused."""
     objects = snapshots.take(api, "Pod", "Service")
     pods = defaultdict[str, list[JsonObject]](list)
-    for pod in (one for one in running_pods(objects) if not one["spec"].get("runtimeClassName")):
+    for pod in (
+        candidate for candidate in running_pods(objects) if not candidate["spec"].get("runtimeClassName")
+    ):
         pods[namespace_of(pod)].append(pod)
     return [
-        found
+        backend
         for service in objects.all("Service")
         if (selector := part(service, "spec", "selector")) and service["spec"].get("clusterIP") != "None"
         for pod in pods[namespace_of(service)]
         if selector.items() <= labels_of(pod).items()
-        for found in _backend(service, pod)
+        for backend in _build_backend(service, pod)
     ]
 
 
-def _backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
-    declared = (one for each in parts(pod, "spec", "containers") for one in parts(each, "ports"))
-    named = {one.get("name"): one["containerPort"] for one in declared}
-    tcp = (one for one in parts(service, "spec", "ports") if one.get("protocol", "TCP") == "TCP")
-    targets = (one.get("targetPort") or one["port"] for one in tcp)
-    ports = frozenset(port for one in targets if isinstance(port := named.get(one, one), int))
-    ids = [one["containerID"] for one in parts(pod, "status", "containerStatuses") if one.get("containerID")]
-    for one in parts(pod, "status", "conditions"):
-        if ports and ids and (one["type"], one["status"]) == ("Ready", "True"):
-            new = datetime.now(UTC) - datetime.fromisoformat(one["lastTransitionTime"]) < _STARTING
+def _build_backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
+    declared = (
+        container_port
+        for container in parts(pod, "spec", "containers")
+        for container_port in parts(container, "ports")
+    )
+    ports_by_name = {
+        container_port.get("name"): container_port["containerPort"] for container_port in declared
+    }
+    tcp = (
+        service_port
+        for service_port in parts(service, "spec", "ports")
+        if service_port.get("protocol", "TCP") == "TCP"
+    )
+    targets = (service_port.get("targetPort") or service_port["port"] for service_port in tcp)
+    ports = frozenset(
+        port for target in targets if isinstance(port := ports_by_name.get(target, target), int)
+    )
+    ids = [
+        status["containerID"]
+        for status in parts(pod, "status", "containerStatuses")
+        if status.get("containerID")
+    ]
+    for condition in parts(pod, "status", "conditions"):
+        if ports and ids and (condition["type"], condition["status"]) == ("Ready", "True"):
+            new = datetime.now(UTC) - datetime.fromisoformat(condition["lastTransitionTime"]) < _STARTUP_GRACE
             process = pod["spec"]["nodeName"], ids[0].rpartition("/")[2]
             yield Backend(ref_of(service), ref_of(pod), *process, ports, new)
 
 
 def listening(found: Sequence[Backend], at_node: Callable[[str], Vantage]) -> dict[Backend, list[Socket]]:
-    """Return the sockets of those that still run. Raises CannotObserve, also if no node shows any."""
+    """Return the listening sockets of each running backend. Raises CannotObserve, also if there are none at all."""
     sockets: dict[str, list[Socket]] = {}
-    for node in sorted({one.node for one in found}):
-        ids = sorted({one.container_id for one in found if one.node == node})
-        done = at_node(node).run(("/bin/sh", "-c", _SCRIPT, "sh", *ids))
-        if done.returncode:
-            raise CannotObserve("the sockets of pods", node, f"status {done.returncode}")
-        sockets |= {name: [*map(_socket, rest)] for name, *rest in map(str.split, done.stdout.splitlines())}
+    for node in sorted({backend.node for backend in found}):
+        ids = sorted({backend.container_id for backend in found if backend.node == node})
+        process = at_node(node).run(("/bin/sh", "-c", _SCRIPT, "sh", *ids))
+        if process.returncode:
+            raise CannotObserve("the sockets of pods", node, f"status {process.returncode}")
+        sockets |= {
+            name: [*map(_parse_socket, rest)] for name, *rest in map(str.split, process.stdout.splitlines())
+        }
     if found and not any(sockets.values()):
         raise CannotObserve("the sockets of pods", found[0].node, "the probe sees none on any node")
-    return {one: sockets[one.container_id] for one in found if one.container_id in sockets}
+    return {backend: sockets[backend.container_id] for backend in found if backend.container_id in sockets}
 
 
-def _socket(text: str) -> Socket:
-    """The kernel prints an address as words of four bytes, each reversed on amd64 and arm64."""
+def _parse_socket(text: str) -> Socket:
+    """Parse a /proc/net/tcp address, whose four-byte words are reversed on amd64 and arm64."""
     host, _, port = text.partition(":")
     address = ip_address(b"".join(word[::-1] for (word,) in struct.iter_unpack("4s", bytes.fromhex(host))))
     return (isinstance(address, IPv6Address) and address.ipv4_mapped) or address, int(port, 16)
 
 
 def unreachable(sockets: Mapping[Backend, Sequence[Socket]]) -> list[Finding]:
-    """Return the Services of which no pod listens. Of several, only the leader may."""
+    """Return findings for Services with no listening pod. One is enough, since only a leader may listen."""
     by_service = defaultdict[Ref, list[Finding | None]](list)
-    for backend, own in sockets.items():
-        by_service[backend.service].append(_finding(backend, own))
+    for backend, pod_sockets in sockets.items():
+        by_service[backend.service].append(_check_backend(backend, pod_sockets))
     return in_order(first for first, *others in by_service.values() if first and all(others))
 
 
-def _finding(backend: Backend, own: Sequence[Socket]) -> Finding | None:
-    """Charts give a Service the ports of features that are off, so one without any socket is no finding."""
-    public = {port for address, port in own if not address.is_loopback}
-    shown = ", ".join(sorted({f"{address} port {port}" for address, port in own})) or "none"
-    evidence = (f"the listening sockets of {backend.pod}: {shown}",)
-    for address, port in own:
+def _check_backend(backend: Backend, pod_sockets: Sequence[Socket]) -> Finding | None:
+    """Check one backend. A single unused port is fine, because charts expose the ports of disabled features."""
+    public = {port for address, port in pod_sockets if not address.is_loopback}
+    socket_list = ", ".join(sorted({f"{address} port {port}" for address, port in pod_sockets})) or "none"
+    evidence = (f"the listening sockets of {backend.pod}: {socket_list}",)
+    for address, port in pod_sockets:
         if port in backend.ports - public:
-            message = f"it leads to port {port}, on which {backend.pod} listens only at {address}"
+            message = f"it forwards to port {port}, on which {backend.pod} listens only at {address}"
             return Finding.of(LISTENS_ON_LOOPBACK, backend.service, message, *evidence)
     if backend.new or backend.ports & public:
         return None
     ports = ", ".join(map(str, sorted(backend.ports)))
-    message = f"it leads to targetPort {ports}, on which {backend.pod} does not listen"
+    message = f"it forwards to targetPort {ports}, on which {backend.pod} does not listen"
     return Finding.of(NOTHING_LISTENS, backend.service, message, *evidence)

@@ -1,4 +1,4 @@
-"""The roles of Vault that admit anybody, and what every token may do."""
+"""Find Vault roles that anyone can log in to, and excessive permissions in the default policy."""
 
 from __future__ import annotations
 
@@ -13,23 +13,23 @@ from clusterspec.probes.secret_stores.vault_reader import Reader
 
 BOUND_TO_EVERY_ACCOUNT = Rule(
     "BoundToEveryAccount",
-    summary="A role of Vault admits anybody.",
+    summary="A Vault role lets anyone log in.",
     remediation="Bind the role to the accounts that need it.",
-    failing="A role for Kubernetes is bound to the accounts `*`.",
-    harmless="A role for OIDC admits every user, with only the policy `default`.",
+    failing="A Kubernetes auth role is bound to the ServiceAccount name `*`.",
+    harmless="An OIDC role admits every user but only grants the `default` policy.",
 )
 GRANTED_TO_EVERY_TOKEN = Rule(
     "GrantedToEveryToken",
-    summary="Vault's policy `default`, which every token has, grants more than a token's own affairs.",
-    remediation="Move these paths to a policy of their own.",
-    failing="It allows reading `secret/*`.",
-    harmless="It has a further path that it denies.",
+    summary="Vault's `default` policy, which every token has, grants more than token self-management.",
+    remediation="Move these paths to a separate policy.",
+    failing="The policy allows reading `secret/*`.",
+    harmless="The policy has an additional path with `deny`.",
     former_reasons=("GrantedToEveryAccount",),
 )
 
 
 _PATH = re.compile(r'^[^#\n]*?\bpath\s+"([^"]+)"\s*\{([^}]*)', re.MULTILINE)
-_ABOUT_ITSELF = re.compile(
+_DEFAULT_POLICY_PATHS = re.compile(
     r"auth/token/\w+-self|cubbyhole/|identity/(entity/\w+/\{\{|oidc/provider/)"
     r"|sys/(capabilities-self|control-group/request|internal/ui/|leases/(renew|lookup)|renew|tools/hash|wrapping/)"
 )
@@ -38,47 +38,53 @@ _BOUND = ("bound_claims", "bound_subject")
 
 
 def open_to_anybody(vault: Reader) -> list[Finding]:
-    """Return the roles that are bound to nobody in particular, and excess rights of every token.
+    """Return findings for unrestricted roles and for excessive permissions in the default policy.
 
     Raises CannotObserve.
     """
-    found: list[Finding] = []
+    findings: list[Finding] = []
     for kind, path, role in vault.roles():
         policies: list[str] = role.get("token_policies") or role.get("policies") or []
-        if who := _anybody(kind, role, policies):
-            message = f"{who} may log in, with the policies {', '.join(policies) or 'default'}"
+        if principals := _describe_open_access(kind, role, policies):
+            message = f"{principals} may log in, with the policies {', '.join(policies) or 'default'}"
             bounds = tuple(
                 f"{key} = {value}"
                 for key, value in sorted(role.items())
                 if key.startswith(("bound_", "bind_")) and value
             )
-            found.append(
+            findings.append(
                 Finding.of(BOUND_TO_EVERY_ACCOUNT, Ref("Vault", "", f"role {path}"), message, *bounds)
             )
-    if paths := list(_beyond_itself(str(vault.get("sys/policies/acl/default").get("policy", "")))):
-        message = f"every token has rights at {', '.join(paths)}"
-        found.append(Finding.of(GRANTED_TO_EVERY_TOKEN, Ref("Vault", "", "policy default"), message))
-    return found
+    if paths := list(_find_extra_paths(str(vault.get("sys/policies/acl/default").get("policy", "")))):
+        message = f"every token has permissions on {', '.join(paths)}"
+        findings.append(Finding.of(GRANTED_TO_EVERY_TOKEN, Ref("Vault", "", "policy default"), message))
+    return findings
 
 
-def _anybody(kind: str, role: JsonObject, policies: list[str]) -> str:
+def _describe_open_access(kind: str, role: JsonObject, policies: list[str]) -> str:
     if kind == "kubernetes":
-        names, spaces = (role.get(f"bound_service_account_{key}") or () for key in ("names", "namespaces"))
-        where = "any namespace" if "*" in spaces else ", ".join(spaces) or "the selected namespaces"
+        names, namespaces = (
+            role.get(f"bound_service_account_{key}") or () for key in ("names", "namespaces")
+        )
+        scope = "any namespace" if "*" in namespaces else ", ".join(namespaces) or "the selected namespaces"
         if "*" in names:
-            return f"every pod of {where}"
-        return f"each pod of {where} with the account {', '.join(names)}" * (
-            "*" in spaces or "default" in names
+            return f"every pod of {scope}"
+        return f"each pod of {scope} with the ServiceAccount {', '.join(names)}" * (
+            "*" in namespaces or "default" in names
         )
     if kind in {"jwt", "oidc"} and set(policies) - {"default"}:
-        return "everybody whom the identity provider knows" * (not any(map(role.get, _BOUND)))
+        return "every user of the identity provider" * (not any(map(role.get, _BOUND)))
     unbound = not (role.get("secret_id_bound_cidrs") or role.get("token_bound_cidrs"))
     return "whoever knows its role_id" * (
         kind == "approle" and not role.get("bind_secret_id", True) and unbound
     )
 
 
-def _beyond_itself(policy: str) -> Iterator[str]:
-    for path, rights in _PATH.findall(policy):
-        if not _ABOUT_ITSELF.match(path) and '"deny"' not in rights and "{{identity." not in path:
+def _find_extra_paths(policy: str) -> Iterator[str]:
+    for path, capabilities in _PATH.findall(policy):
+        if (
+            not _DEFAULT_POLICY_PATHS.match(path)
+            and '"deny"' not in capabilities
+            and "{{identity." not in path
+        ):
             yield path

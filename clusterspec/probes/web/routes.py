@@ -1,4 +1,4 @@
-"""The objects by which a cluster publishes hosts, of those kinds that it has."""
+"""List the Ingresses, routes and related objects through which a cluster publishes hosts."""
 
 from __future__ import annotations
 
@@ -27,19 +27,19 @@ PLURALS: Mapping[str, Mapping[str, str]] = {
     "gateway.envoyproxy.io": {"SecurityPolicy": "securitypolicies"},
     "gateway.kgateway.dev": {"TrafficPolicy": "trafficpolicies"},
 }
-"""By API group and kind."""
+"""Plural resource names by API group and kind."""
 
 
 @dataclass(frozen=True, slots=True)
 class Routing:
-    """items: the objects, each with its kind, without those of scenarios. forbidden: kinds that may not be listed."""
+    """A cluster's routing objects. items: excludes those that scenarios created. forbidden: kinds denied by RBAC."""
 
     items: tuple[JsonObject, ...]
     forbidden: tuple[str, ...] = ()
 
 
 def need_rights(groups: Mapping[str, Mapping[str, str]] = PLURALS) -> None:
-    """Record the rights for all these kinds: a role from a cluster without one must also serve a cluster with it."""
+    """Record list permissions for all these kinds, so that a derived role also works on clusters with more CRDs."""
     names = (f"{plural}.{group}" for group, plurals in groups.items() for plural in plurals.values())
     rights.need(*(rights.Right("list", name) for name in names))
 
@@ -50,16 +50,16 @@ def routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Rout
     items: list[JsonObject] = []
     forbidden: list[str] = []
     for group, plurals in groups.items():
-        for kind, version in _served(api, group, plurals).items():
+        for kind, version in _find_served_versions(api, group, plurals).items():
             path = f"/apis/{version}/{plurals[kind]}"
             try:
-                found = api.list(f"the {plurals[kind]}", path, labelSelector=NOT_OURS)
+                manifests = api.list(f"the {plurals[kind]}", path, labelSelector=NOT_OURS)
             except CannotObserve as error:
                 if kind == "Ingress" or not is_forbidden(error):
                     raise
                 forbidden.append(kind)
             else:
-                items += ({**item, "kind": kind, "apiVersion": version} for item in found)
+                items += ({**item, "kind": kind, "apiVersion": version} for item in manifests)
     return Routing(tuple(items), tuple(forbidden))
 
 
@@ -68,10 +68,10 @@ def listed(api: Api) -> list[JsonObject]:
     return list(routing(api).items)
 
 
-def _served(api: Api, group: str, plurals: Mapping[str, str]) -> dict[str, str]:
+def _find_served_versions(api: Api, group: str, plurals: Mapping[str, str]) -> dict[str, str]:
     """Return the version in which each kind is served. A role forbids a list even of a kind that is absent."""
-    described = api.get(f"the API group {group}", f"/apis/{group}", optional=True) or {}
-    entries = [part(described, "preferredVersion"), *parts(described, "versions")] if described else []
+    api_group = api.get(f"the API group {group}", f"/apis/{group}", optional=True) or {}
+    entries = [part(api_group, "preferredVersion"), *parts(api_group, "versions")] if api_group else []
     served: dict[str, str] = {}
     for version in dict.fromkeys(entry["groupVersion"] for entry in entries):
         for resource in parts(api.get(f"the kinds of {version}", f"/apis/{version}") or {}, "resources"):
