@@ -1,1 +1,1 @@
-"""Faults: values that break a target and restore it."""
+"""Fault injection: break a target cluster in a defined way, then restore it."""

@@ -1,4 +1,4 @@
-"""The former spelling of ``clusterspec faults``. Exit status: 0, or 1 after an error."""
+"""Legacy entry point for ``clusterspec faults``. Exits with 0 on success and 1 on error."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ DEFAULT = paths.LAB_INVENTORY
 def main(arguments: list[str] | None = None) -> int:
     """Run one command; return 0 on success."""
     parser = argparse.ArgumentParser(prog="python -m faults", description=__doc__)
-    parsing.add(parser, "--inventory", default=DEFAULT, help="the cluster (default: inventories/lab.toml)")
+    parsing.add(parser, "--inventory", default=DEFAULT, help="inventory file (default: inventories/lab.toml)")
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
     commands.add_parser("list", help="list the faults and the scenarios that fail with each").set_defaults(
         handler=faults.listed
     )
     commands.add_parser(
-        "mend", aliases=["revert"], help="revert the faults that a killed run left"
+        "mend", aliases=["revert"], help="revert the faults left behind by a killed run"
     ).set_defaults(handler=faults.revert, done="mended")
     given = parser.parse_args(arguments)
     return formerly(given.handler, given)

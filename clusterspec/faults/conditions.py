@@ -16,7 +16,8 @@ from clusterspec.provisioning.lab.topology import ETHERNET_MSS
 
 _DROP_ICMP = "iptables filter OUTPUT -p icmp --icmp-type fragmentation-needed -j DROP"
 
-# In both, the VPS advertises Ethernet's MSS. With an MSS that is clamped to the link, no segment would be too large.
+# In both conditions, the VPS advertises the Ethernet MSS. If the MSS were clamped to the link, no segment would
+# exceed the MTU.
 ICMP_DROPPED_AT_GATEWAY = Fault(
     slug="icmp_dropped_at_gateway",
     kind=Together(

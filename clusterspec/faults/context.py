@@ -1,4 +1,4 @@
-"""Create the context of `diagnosis` from a target."""
+"""Build the diagnosis context for a target."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.provisioning.target import Target
 
 
 def of(target: Target) -> Context:
-    """Return the target as context of `diagnosis`, with all its vantage points."""
+    """Return a diagnosis context with all of the target's vantage points."""
     lab = reach.lab_of(target)
     return Context(
         inventory=target.inventory,
@@ -62,6 +62,6 @@ def _program(state: supervisor.State) -> NodeService:
 
 
 def _administration(target: Target) -> Callable[[str], Any]:
-    # Created once, because it caches its token for a while.
+    # Reuse one Keycloak client, because the client caches its access token.
     known = cache(partial(keycloak, target))
     return lambda path: known().ask("GET", path) if path.startswith("/admin/") else known().call("GET", path)

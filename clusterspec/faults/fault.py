@@ -15,20 +15,20 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
 SavedState = Mapping[str, Any]
-"""What ``revert`` needs, as JSON: another process can revert the fault with it alone. Never contains a secret."""
+"""JSON state that is sufficient for any process to revert a fault. Never contains a secret."""
 _ANY_POD = "workloads-available"
-"""The scenario that fails whenever a pod does. It names that pod's own reason, so faults do not list it."""
+"""The scenario that fails whenever any pod fails, and reports the pod's own reason. Faults need not list it."""
 _ANY_PORT = "services-have-listeners"
-"""It notices any port that a fault has moved, and needs the probe of every node."""
+"""The scenario that detects any changed port and needs the probe pod on every node."""
 _ANY_CHANGE = "risks/*"
-"""Likewise the scenarios that look at every setting, and at all that a next start needs."""
+"""The scenarios that check every setting and everything that a restart depends on."""
 _ANY_WEBSITE = "networking/websites"
-"""Any outage of a website turns it red, with the cause that the walk finds."""
+"""The feature that fails on any website outage and reports the root cause."""
 _WATCHING = tuple(
     f"observability/{feature}" for feature in ("alerts", "grafana", "logs", "metrics", "strangers", "traces")
 )
 _ANY_OBJECT = "platform/health"
-"""Likewise for any other object, also one that nothing uses."""
+"""The feature that fails when any other object is unhealthy, even an unused one."""
 
 
 class Kind(Protocol):
@@ -36,7 +36,7 @@ class Kind(Protocol):
 
     @property
     def places(self) -> frozenset[str]:
-        """What the fault changes: two faults with a common place cannot be in one target at the same time."""
+        """The resources that the fault changes. Faults that share a resource cannot be active together."""
         ...
 
     @property
@@ -49,10 +49,10 @@ class Kind(Protocol):
         ...
 
     def before(self, target: Target) -> SavedState:
-        """Return what ``revert`` will need. Changes nothing.
+        """Return the state that ``revert`` will need. Changes nothing.
 
         Raises:
-            LookupError: the object of the fault does not have the expected state, or would not change.
+            LookupError: the affected object is not in the expected state, or would not change.
 
         """
         ...
@@ -65,36 +65,36 @@ class Kind(Protocol):
         """Revert the fault, even if it was injected only partly.
 
         Raises:
-            OSError: it failed; a retry may succeed.
-            CannotObserve: likewise.
+            OSError: the revert failed; a retry may succeed.
+            CannotObserve: the target is unreachable; a retry may succeed.
 
         """
         ...
 
     def reverted(self, target: Target, memo: SavedState) -> bool:
-        """Return whether the original state is restored. Raises as ``revert``."""
+        """Return whether the original state is restored. Raises the same errors as ``revert``."""
         ...
 
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """One fault.
+    """A way to break the target, and the scenario results that are expected from it.
 
-    slug: its name, a past participle ("kubelet_paused").
-    kind: how it is injected.
-    says: its effect in one sentence, without a capital and a full stop.
-    cause: what the report must name: the reason of a finding, or the slug of a known issue (`diagnosis.chapters`).
-    must_fail: the scenarios that must fail, as patterns of `diagnosis.scenario.Name.matches`. No other conformance
-        scenario may fail.
-    may_fail: scenarios that may also fail, depending on chance or on the current leader. One named here by its id need
-        not fail, even if ``must_fail`` has its whole feature.
+    slug: the fault's name, such as "kubelet_paused".
+    kind: how the fault is injected and reverted.
+    says: a one-sentence description, without an initial capital or a full stop.
+    cause: the expected root cause: a finding reason, or the slug of a known issue (`diagnosis.chapters`).
+    must_fail: the scenarios that must fail, as patterns for `diagnosis.scenario.Name.matches`. No other conformance
+    scenario may fail.
+    may_fail: scenarios that may also fail, depending on chance or on the current leader. A scenario listed here by id
+    need not fail, even if ``must_fail`` lists its whole feature.
     shows: the symptom to wait for before scenarios run; None if the effect is immediate.
-    alone: its effect is so wide that no other fault can be recognised at the same time.
-    harmless: it only adds one object that nothing uses, so that `nightly/` may plant it in an owner's cluster.
-    object: the object that the report must name, with names in braces and `*` for any text:
-        "Deployment {services.gitea.namespace}/*". Only a fault with a known issue may omit it.
-    watched: the monitoring may notice it, as it does any outage, so its scenarios need not be listed.
-    variant: the variant of the lab that has its object; "" for the default lab.
+    alone: the effect is so broad that it would mask any other fault.
+    harmless: the fault only adds one unused object, so a nightly run may inject it into a live cluster.
+    object: the object that the report must name, with placeholders and `*` wildcards, such as "Deployment
+    {services.gitea.namespace}/*". Optional only if the cause is a known issue.
+    watched: monitoring may detect the fault like any outage, so the monitoring scenarios need not be listed.
+    variant: the lab variant that contains the affected object; "" for the default lab.
     """
 
     slug: str

@@ -1,4 +1,4 @@
-"""Whether a target is healthy, so that a failure can be attributed to a fault."""
+"""Check that a target is healthy, so that a failure can be attributed to the injected fault."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.provisioning.target import Target
 
 
 def unwell(target: Target) -> tuple[str, ...]:
-    """Return a sentence for each problem; what cannot be observed is a problem too."""
+    """Return one message per health problem. An unreachable target also counts as a problem."""
     try:
         return (*_apis(target), *_nodes(target), *_workloads(target), *_programs(target))
     except CannotObserve as unseen:

@@ -1,4 +1,4 @@
-"""The hosts of a fault: "first worker", "every control-plane node", "vps"."""
+"""Resolve host selectors such as "first worker", "every control-plane node" or "vps"."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ OUTSIDE = ("gateway", "vps", "internet", "parent", "workstation")
 
 
 def select(target: Target, which: str) -> tuple[str, ...]:
-    """Return the names of these hosts.
+    """Return the names of the hosts that match a selector.
 
     Raises:
         LookupError: the target has no such host.
@@ -34,7 +34,7 @@ def select(target: Target, which: str) -> tuple[str, ...]:
 
 
 def one(target: Target, which: str) -> str:
-    """Return the name of one host. Raises LookupError if there are several."""
+    """Return the name of the single host that matches a selector. Raises LookupError otherwise."""
     names = select(target, which)
     if len(names) != 1:
         raise LookupError(f"{which!r} means {len(names)} hosts, not one")
@@ -42,7 +42,7 @@ def one(target: Target, which: str) -> str:
 
 
 def address(target: Target, name: str) -> str:
-    """Return the planned address of a node. Raises LookupError for other hosts."""
+    """Return a node's address from the inventory. Raises LookupError if the host is not a node."""
     for node in target.inventory.nodes:
         if node.name == name:
             return str(node.address)
@@ -50,7 +50,7 @@ def address(target: Target, name: str) -> str:
 
 
 def vip_holder(target: Target) -> str:
-    """Return the control-plane node that holds the API VIP. Raises LookupError if it is not exactly one."""
+    """Return the control-plane node that holds the API VIP. Raises LookupError unless exactly one does."""
     vip = f" {target.inventory.vips.api}/"
     holders = [
         node.name

@@ -1,4 +1,4 @@
-"""Inject a fault and revert it. The journal records it first, so that a later run can revert it."""
+"""Inject and revert faults. Each fault is journaled first, so that a later run can revert it after a crash."""
 
 from __future__ import annotations
 
@@ -26,29 +26,29 @@ from clusterspec.provisioning.target import Target
 SHOWS = Timeouts(within=90.0)
 """How long the symptom of a fault may take to appear."""
 REVERTS = Timeouts(within=180.0, hold=1.0)
-"""How long the restoration may take."""
+"""How long reverting a fault may take."""
 _BESIDE, _ONCE = Timeouts(within=30.0, every=1.0), Timeouts(within=0.0)
-"""Beside other faults: one of them may restart the kubelet or the proxy through which this one is injected."""
+"""Concurrent injection needs retries: one fault may restart the kubelet or proxy that another fault uses."""
 T = TypeVar("T")
 
 
 class CannotInject(Exception):
-    """The fault was not injected, so the run would prove nothing; the text says why."""
+    """The fault could not be injected, so the test results would be meaningless."""
 
 
 @dataclass(frozen=True, slots=True)
 class Injected:
-    """A fault that is in the target now."""
+    """An active fault and the state needed to revert it."""
 
     fault: Fault
     memo: SavedState
 
 
 def journal_of(target: Target) -> Path:
-    """Return the folder of this target's journal, independent of the folder of the run.
+    """Return the target's journal directory, which is shared by all runs.
 
-    For a lab it is in layer 00, so that it survives a rebuild: faults of layer 00 then still exist, and all others do
-    not.
+    A lab's journal is stored in layer 00, because faults in that layer survive a rebuild. All other faults disappear
+    with the cluster.
     """
     lab = reach.lab_of(target)
     if lab is not None:
@@ -61,14 +61,14 @@ def journal_of(target: Target) -> Path:
 def injected(
     fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT, again: Timeouts = _ONCE
 ) -> Generator[Injected]:
-    """Inject a fault for the time of the block. The caller checks the target's health before and after.
+    """Inject a fault for the duration of the block. The caller checks the target's health before and after.
 
-    again: how long a step of the injection is repeated while the target does not answer.
+    again: how long to retry an injection step while the target is unreachable.
 
     Raises:
         CannotInject: the fault cannot be injected here, or had no effect; the target is unchanged.
-        NeverHappened: it could not be reverted. It remains in the journal, and ``revert_leftovers`` tries again.
-        NeverObserved: likewise, because the target could not be observed.
+        NeverHappened: the fault could not be reverted. It remains in the journal, and ``revert_leftovers`` tries again.
+        NeverObserved: the fault could not be reverted because the target was unreachable.
 
     """
     memo = _step(lambda: _before(fault, target), f"{fault.slug} cannot be injected", again)
@@ -76,11 +76,11 @@ def injected(
         try:
             entry = stack.enter_context(journals.entry(journal, fault.slug, memo, target.identity))
         except FileExistsError as error:
-            raise CannotInject(f"{fault.slug} is in the target already: see {error.filename2}") from error
+            raise CannotInject(f"{fault.slug} is already injected: see {error.filename2}") from error
         try:
             _step(
                 lambda: method(fault.kind, "inject", "break_")(target, memo),
-                f"{fault.slug} could only be injected in part",
+                f"{fault.slug} was only partially injected",
                 again,
             )
             _felt(fault, target, progress)
@@ -94,9 +94,11 @@ def injected(
 def all_injected(
     faults: Sequence[Fault], target: Target, journal: Path, *, progress: Callable[[str], Progress]
 ) -> Generator[None]:
-    """Inject faults without a common place for the time of the block, side by side: most of it is waiting.
+    """Inject faults that share no resources, for the duration of the block.
 
-    progress: for the slug of a fault. Raises as ``injected``; the other faults are reverted then.
+    The faults are injected concurrently, because injection is mostly waiting. Raises the same errors as ``injected``,
+    after reverting the other faults.
+    progress: returns the progress reporter for a fault slug.
     """
     again = _BESIDE if len(faults) > 1 else _ONCE
     blocks = [
@@ -119,7 +121,7 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
 
     Raises:
         NeverHappened: every attempt failed.
-        NeverObserved: likewise, because the target could not be observed.
+        NeverObserved: the target was unreachable on every attempt.
 
     """
     undone = False
@@ -132,10 +134,10 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
                 undone = True
             return method(fault.kind, "reverted", "mended")(target, memo)
         except OSError as error:
-            raise CannotObserve(f"the end of {fault.slug}", "this machine", str(error)) from error
+            raise CannotObserve(f"the rollback of {fault.slug}", "this machine", str(error)) from error
 
     eventually(
-        attempt, bool, expected=f"{fault.slug} is mended ({fault.says})", timeouts=REVERTS, progress=progress
+        attempt, bool, expected=f"{fault.slug} is reverted ({fault.says})", timeouts=REVERTS, progress=progress
     )
     if fault.shows is not None:
         eventually(
@@ -149,7 +151,7 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
 
 
 def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILENT) -> tuple[str, ...]:
-    """Revert the faults that killed runs left, the latest first; return their slugs. Faults of running runs remain.
+    """Revert faults left by killed runs, newest first, and return their slugs. Active runs keep their faults.
 
     After a rebuild of the lab, its faults are only removed from the journal: reverting them would write values of the
     old cluster into the new one.
@@ -182,7 +184,7 @@ def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progre
         found = old_journals.translated(memo)
         if found is None:
             raise CannotInject(
-                f"{fault.slug} was left in the target by an earlier release, in a form that only that one can revert\n"
+                f"{fault.slug} was left behind by an earlier release, and only that release can revert it\n"
                 f"to do: run its `python -m faults mend`, or restore what {entry.file} lists and delete it"
             )
         fault, memo = replace(fault, kind=found[0]), found[1]
@@ -191,7 +193,7 @@ def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progre
     except (AssertionError, CannotObserve, LookupError, ValueError) as error:
         why = str(error).partition("\n")[0]
         raise CannotInject(
-            f"{fault.slug}, which an earlier run left in the target, could not be mended: {why}\n"
+            f"{fault.slug}, which an earlier run left in the target, could not be reverted: {why}\n"
             f"to do: see {entry.file}; for a lab, `clusterspec lab down` removes it together with its faults"
         ) from error
 
@@ -207,7 +209,7 @@ def _before(fault: Fault, target: Target) -> SavedState:
 
 
 def _step(do: Callable[[], T], failure: str, again: Timeouts) -> T:
-    """Return the result of a step that may be repeated. Raises CannotInject, which begins with ``failure``."""
+    """Run an idempotent step with retries. Raises CannotInject with ``failure`` as the message prefix."""
     errors: list[Exception] = []
 
     def attempt() -> tuple[T, ...]:
@@ -220,7 +222,7 @@ def _step(do: Callable[[], T], failure: str, again: Timeouts) -> T:
             raise CannotInject(f"{failure}: {error}") from error
 
     try:
-        return eventually(attempt, bool, expected="the target answers", timeouts=again)[0]
+        return eventually(attempt, bool, expected="the target responds", timeouts=again)[0]
     except NeverHappened:
         raise CannotInject(f"{failure}: {errors[-1]}") from errors[-1]
 

@@ -1,7 +1,7 @@
-"""The journal of injected faults: one small file per fault, written before the injection.
+"""The fault journal: one small file per injected fault, written before the injection.
 
-The process that injects a fault holds a lock on its file. A file without a lock was left by an ended process, so that
-faults of other running processes are never touched.
+The injecting process holds a lock on the file. An unlocked file therefore belongs to a process that has exited, and
+faults of running processes are never touched.
 """
 
 from __future__ import annotations
@@ -21,15 +21,16 @@ from clusterspec.faults.fault import SavedState
 from clusterspec.inventory.problem import refusing_unreadable
 from clusterspec.state.formats import Format
 
-FORMAT = Format("entry of the journal of faults")
+FORMAT = Format("fault journal entry")
 _SLUG = re.compile(r"[a-z0-9_]+")
 
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """One fault that is in the target, or was about to be.
+    """The record of a fault that is injected or was about to be.
 
-    started: ISO 8601, UTC. identity: of the cluster; "" if unknown.
+    started: an ISO 8601 timestamp in UTC.
+    identity: the cluster's identity; "" if unknown.
     """
 
     file: Path
@@ -50,11 +51,11 @@ def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Gen
     """Write one entry and hold its lock; the file remains until ``forget``.
 
     Raises:
-        FileExistsError: the same fault is in the target already.
+        FileExistsError: the same fault is already injected.
 
     """
     if not _SLUG.fullmatch(fault):
-        raise ValueError(f"{fault!r} is not a valid name of a fault")
+        raise ValueError(f"{fault!r} is not a valid fault name")
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     now = datetime.now(UTC).isoformat(timespec="seconds")
     made = Entry(folder / f"{fault}.json", fault, memo, now, identity)
@@ -76,7 +77,7 @@ def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Gen
 
 @contextlib.contextmanager
 def abandoned(folder: Path) -> Generator[tuple[Entry, ...]]:
-    """Lock the entries without an owner, the latest first, until the end of the block. Raises Problem."""
+    """Lock and yield the entries of exited processes, newest first. Raises Problem if one is unreadable."""
     with contextlib.ExitStack() as held:
         taken = [found for file in sorted(folder.glob("*.json")) if (found := _take(held, file))]
         yield tuple(sorted(taken, key=lambda each: each.started, reverse=True))
@@ -98,7 +99,7 @@ def _take(held: contextlib.ExitStack, file: Path) -> Entry | None:
 
 
 def _locked(file: Path, handle: TextIO) -> Entry:
-    """Read by the handle: the path may have a new entry by now, which its own process has locked."""
+    """Read an entry through its locked handle, because another process may have reused the path."""
 
     def load(_file: Path) -> object:
         return json.load(handle)

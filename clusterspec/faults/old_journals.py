@@ -1,4 +1,4 @@
-"""Former names of faults, and the former memos of changed objects, which a journal may still contain."""
+"""Migrate the fault names and saved state in journals written by earlier releases."""
 
 from __future__ import annotations
 
@@ -12,12 +12,15 @@ SLUGS: Mapping[str, str] = {"soa_of_nobody": "soa_mname_unknown"}
 
 
 def is_former(memo: SavedState) -> bool:
-    """Whether no kind of today has written this memo."""
+    """Return whether the saved state uses a legacy format."""
     return any(map(is_former, memo["parts"])) if "parts" in memo else "was" not in memo
 
 
 def translated(memo: SavedState) -> tuple[Kind, SavedState] | None:
-    """Return a kind and a memo that undo what a former memo describes; None if that is more than objects of the API."""
+    """Convert legacy saved state to a fault kind and state that revert the same change.
+
+    Return None if the change involves anything other than Kubernetes objects.
+    """
     match memo:
         case {"parts": former}:
             parts = [found for each in former if (found := translated(each))]
@@ -30,7 +33,7 @@ def translated(memo: SavedState) -> tuple[Kind, SavedState] | None:
             was = {"restore": restore, "original": original}
             return ObjectChanged(path, {}, anew=True), {"was": {path: was}, "held": []}
         case {"path": str(path)} if path.startswith(("/api/", "/apis/")) and "/secrets/" not in path:
-            # For a Secret, the same memo stands for one that was overwritten.
+            # Secrets are excluded: the legacy format cannot distinguish an added Secret from an overwritten one.
             return ObjectAdded(path.rpartition("/")[0], {}), {"was": {path: None}, "held": []}
         case _:
             pass

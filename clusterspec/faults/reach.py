@@ -1,7 +1,7 @@
-"""Access to a target for faults: to its API always, to its machines if it is a lab of this machine.
+"""Give faults access to the target's API and, for a local lab, to its machines.
 
-An attached lab is recognised by the identity of its cluster. `provisioning.consent` checks before the injection whether
-the target may be broken.
+An attached lab is recognised by its cluster identity. Before any injection, `provisioning.consent` checks that the
+target may be broken.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ from clusterspec.provisioning.lab.lab import HOME, Lab
 from clusterspec.provisioning.lab.provider import LabPower, LabProcesses
 from clusterspec.provisioning.target import Power, Processes, Target
 
-NO_MACHINES = "its machines are not a lab of this machine"
+NO_MACHINES = "the target is not a local lab"
 _CLEARING = threading.Lock()
-"""Faults are restored side by side, and s6 fails if two programs replace one record at a time."""
+"""Serializes resets of crash records: faults are reverted concurrently, and s6 fails on concurrent writes."""
 
 
 def lab_of(target: Target) -> Lab | None:
-    """Return the lab on this machine that is the target and that its inventory describes; None for another one."""
+    """Return the local lab that matches the target's identity and inventory, or None."""
     if not os.access(HOME, os.R_OK):
         return None
     for folder in sorted(HOME.iterdir()):
@@ -33,17 +33,17 @@ def lab_of(target: Target) -> Lab | None:
         if os.access(identity, os.R_OK) and identity.read_text() == target.identity:
             try:
                 plan = topology.from_inventory(target.inventory)
-            except (ValueError, LeftOut):  # an inventory of its cluster alone, such as a draft
+            except (ValueError, LeftOut):  # the inventory describes only the cluster, as a draft does
                 return None
             return Lab(folder.name, target.inventory, plan, Artifacts.read(folder / RECORD))
     return None
 
 
 def lab(target: Target) -> Lab:
-    """Return the lab.
+    """Return the target's lab.
 
     Raises:
-        OSError: the target is not a lab of this machine.
+        OSError: the target is not a local lab.
 
     """
     found = lab_of(target)
@@ -53,7 +53,7 @@ def lab(target: Target) -> Lab:
 
 
 def power(target: Target) -> Power | None:
-    """Return the power switch of the target's machines, or None."""
+    """Return the power controller for the target's machines, or None."""
     if target.power is not None:
         return target.power
     found = lab_of(target)
@@ -61,7 +61,7 @@ def power(target: Target) -> Power | None:
 
 
 def processes(target: Target) -> Processes | None:
-    """Return the control over the programs of the target's machines, or None."""
+    """Return the process controller for the target's machines, or None."""
     if target.processes is not None:
         return target.processes
     found = lab_of(target)
@@ -69,7 +69,7 @@ def processes(target: Target) -> Processes | None:
 
 
 def api(target: Target, address: str | None = None, *, timeout: float = 10.0) -> Api:
-    """Return the API as administrator from the workstation, by default at its VIP."""
+    """Return an admin API client that connects from the workstation, by default to the API VIP."""
     return Api(target.kubeconfig, target.vantages["workstation"], address=address, timeout=timeout)
 
 
@@ -80,29 +80,29 @@ def within(target: Target, host: str, *argv: str) -> str:
 
 
 def is_on(target: Target, host: str) -> bool:
-    """Return whether a machine of the lab has power."""
+    """Return whether a lab machine is powered on."""
     return LabPower(lab(target)).is_on(host)
 
 
 def await_restart(target: Target, host: str, program: str) -> None:
-    """Wait until a program of a lab's machine runs again, and has had 2 s to open its port. Raises NeverHappened."""
+    """Wait until a service on a lab machine has been up for 2 s, so that its port is open. Raises NeverHappened."""
     timeouts = Timeouts(within=30.0, every=0.25, hold=2.0)
     eventually(
         lambda: runs(target, host, program),
         bool,
-        expected=f"{program} of {host} runs again",
+        expected=f"{program} is running again on {host}",
         timeouts=timeouts,
     )
 
 
 def runs(target: Target, host: str, program: str) -> bool:
-    """Return whether a program of a lab's machine runs."""
+    """Return whether a service is running on a lab machine."""
     states = {state.name: state for state in supervisor.states(lab(target).root(host))}
     return program in states and states[program].up and states[program].wanted
 
 
 def forget_deaths(target: Target, *only: str) -> None:
-    """Reset the supervisors' records of crashes, on these hosts or on all.
+    """Reset the supervisors' crash records on the given hosts, or on all hosts by default.
 
     Crashes during a fault must not count when the lab is checked later.
     """

@@ -1,6 +1,7 @@
-"""Symptoms to wait for after the injection of a fault: each function returns a gate.
+"""Symptoms to wait for after injecting a fault. Each function returns a gate that detects one symptom.
 
-Names in braces in namespaces, names, hosts and paths are replaced (`faults.words`).
+Namespaces, names, hosts and paths may contain placeholders (`faults.words`). The ``on`` arguments are host selectors
+(`faults.hosts`).
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ from clusterspec.provisioning.target import Target
 
 _DNS, _HTTPS = 53, 443
 _ENDINGS = {"Deployment": "-[a-z0-9]+-[a-z0-9]{5}", "DaemonSet": "-[a-z0-9]{5}"}
-"""The suffix of the names of a workload's pods."""
+"""The pattern of the pod name suffix for each workload kind."""
 
 
 def _felt(expected: str, observe: Callable[[Target], bool]) -> Gate[Target]:
@@ -45,14 +46,14 @@ def _felt(expected: str, observe: Callable[[Target], bool]) -> Gate[Target]:
 
 
 def both(one: Gate[Target], two: Gate[Target]) -> Gate[Target]:
-    """Two symptoms at the same time."""
+    """Detect that two symptoms are present at the same time."""
     return _felt(
         f"{one.expected}, and {two.expected}", lambda target: one.holds(target) and two.holds(target)
     )
 
 
 def not_ready(on: str) -> Gate[Target]:
-    """A node is not Ready. on: which nodes, in the words of `faults.hosts`."""
+    """Detect that none of the selected nodes is Ready."""
 
     def observe(target: Target) -> bool:
         ready = {node.name for node in kubernetes.nodes(reach.api(target)) if node.ready}
@@ -62,7 +63,7 @@ def not_ready(on: str) -> Gate[Target]:
 
 
 def unmeasured(on: str) -> Gate[Target]:
-    """The Metrics API leaves out a node; until its next scrape it serves the last values."""
+    """Detect that the Metrics API omits a node. The API serves stale values until its next scrape."""
 
     def observe(target: Target) -> bool:
         measured = {each.name for each in kubernetes.node_metrics(reach.api(target))}
@@ -72,18 +73,18 @@ def unmeasured(on: str) -> Gate[Target]:
 
 
 def admits_strangers(on: str, port: int) -> Gate[Target]:
-    """A node's server answers a client without a certificate. on: which node, in the words of `faults.hosts`."""
+    """Detect that a server on a node responds without a client certificate."""
 
     def observe(target: Target) -> bool:
         place = hosts.address(target, hosts.one(target, on))
         answer = anonymous.get(target.vantages["workstation"], f"https://{place}:{port}/version", timeout=3.0)
         return isinstance(answer, Response)
 
-    return _felt(f"port {port} of the {on} answers without a client certificate", observe)
+    return _felt(f"port {port} of the {on} responds without a client certificate", observe)
 
 
 def alarmed(on: str) -> Gate[Target]:
-    """A node's etcd member has started, and etcd has an alarm. on: which node, in the words of `faults.hosts`."""
+    """Detect that a node's etcd member is listening and etcd has an active alarm."""
 
     def observe(target: Target) -> bool:
         place = hosts.address(target, hosts.one(target, on))
@@ -94,7 +95,7 @@ def alarmed(on: str) -> Gate[Target]:
 
 
 def reports(on: str, condition: str) -> Gate[Target]:
-    """A node has a condition that is True. on: which node, in the words of `faults.hosts`."""
+    """Detect that a node condition is True."""
 
     def observe(target: Target) -> bool:
         found = {node.name: node.conditions for node in kubernetes.nodes(reach.api(target))}
@@ -104,7 +105,7 @@ def reports(on: str, condition: str) -> Gate[Target]:
 
 
 def public(host: str) -> Gate[Target]:
-    """A website answers the public internet with a trusted certificate. host: with names in braces."""
+    """Detect that a website is reachable from the internet with a trusted certificate."""
 
     def observe(target: Target) -> bool:
         acme, vantage = target.inventory.acme, target.vantages["internet"]
@@ -112,11 +113,11 @@ def public(host: str) -> Gate[Target]:
         answer = http.get(vantage, f"https://{filled(target, host)}/", verify=roots, timeout=3.0)
         return isinstance(answer, Response)
 
-    return _felt("the new website answers the public internet", observe)
+    return _felt("the new website is reachable from the internet", observe)
 
 
 def served(host: str, path: str) -> Gate[Target]:
-    """An anonymous client reads a path of a website at the ingress VIP. host, path: with names in braces."""
+    """Detect that an anonymous client can read a website path through the ingress VIP."""
 
     def observe(target: Target) -> bool:
         vip = Pinned(target.vantages["workstation"], str(target.inventory.vips.ingress))
@@ -132,13 +133,13 @@ def _answers(target: Target, address: str) -> bool:
 
 
 API_SILENT: Gate[Target] = _felt(
-    "the API does not answer at its VIP", lambda target: not _answers(target, str(target.inventory.vips.api))
+    "the API does not respond at its VIP", lambda target: not _answers(target, str(target.inventory.vips.api))
 )
-"""The API does not answer at its VIP."""
+"""The API does not respond at its VIP."""
 
 
 def silent(on: str) -> Gate[Target]:
-    """API servers do not answer, but the VIP does. on: which control-plane nodes."""
+    """Detect that the selected API servers are down while the API VIP still responds."""
 
     def observe(target: Target) -> bool:
         which = [hosts.address(target, name) for name in hosts.select(target, on)]
@@ -146,17 +147,17 @@ def silent(on: str) -> Gate[Target]:
         vip = str(target.inventory.vips.api)
         return not any(_answers(target, each) for each in which) and _answers(target, vip)
 
-    return _felt(f"the API of the {on} does not answer", observe)
+    return _felt(f"the API server on the {on} does not respond", observe)
 
 
 def _alive(target: Target, namespace: str) -> list[kubernetes.Pod]:
-    """Return the pods that have not ended. An evicted pod stays beside its replacement."""
+    """Return the pods that have not terminated. Evicted pods remain listed next to their replacements."""
     found = kubernetes.pods(reach.api(target), filled(target, namespace))
     return [pod for pod in found if pod.phase not in {"Succeeded", "Failed"}]
 
 
 def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
-    """A workload has exactly so many pods, and all are ready. kind: "Deployment" or "DaemonSet"."""
+    """Detect that a Deployment or DaemonSet has exactly ``number`` pods, all of them ready."""
 
     def observe(target: Target) -> bool:
         api = reach.api(target)
@@ -172,15 +173,16 @@ def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
 
 
 def gone(service: str, kind: str = "Deployment") -> Gate[Target]:
-    """The workload of an inventory's service has no pod. kind: as in ``pods``."""
+    """Detect that the Deployment or DaemonSet of an inventory service has no pods."""
     namespace, name = (f"{{services.{service}.{key}}}" for key in ("namespace", "workload"))
     return replace(pods(kind, namespace, name, 0), expected=f"the {kind} of {service} has no pod")
 
 
 def chain(service: str, by: str) -> Gate[Target]:
-    """A website presents, at the ingress VIP, a certificate chain of this ACME environment.
+    """Detect that a website serves a certificate chain from the given CA at the ingress VIP.
 
-    service: the website's, in the inventory. by: "production", "staging", or "" for another authority.
+    service: the website's name in the inventory.
+    by: the ACME environment, "production" or "staging"; "" for any other CA.
     """
 
     def observe(target: Target) -> bool:
@@ -196,33 +198,33 @@ def chain(service: str, by: str) -> Gate[Target]:
         known = {environment for environment, each in made.items() if each.verified}
         return bool(made) and known == ({by} if by else set())
 
-    return _felt(f"the website of {service} presents a chain of {by or 'an unknown authority'}", observe)
+    return _felt(f"the website of {service} presents a chain from {by or 'an unknown CA'}", observe)
 
 
 def setting(key: str, value: str) -> Gate[Target]:
-    """PowerDNS runs with this value of a setting. key: one of `probes.nameservers.powerdns.SETTINGS`."""
+    """Detect that PowerDNS runs with a setting value. key: one of `probes.nameservers.powerdns.SETTINGS`."""
     return _felt(
         f"PowerDNS has {key} = {value!r}", lambda target: dns.settings(context.of(target)).get(key) == value
     )
 
 
 def unprobed() -> Gate[Target]:
-    """The kernel of PowerDNS' pod has TCP MTU probing switched off."""
+    """Detect that TCP MTU probing is disabled in the PowerDNS pod."""
     return _felt(
         "TCP MTU probing is off in PowerDNS' pod", lambda target: dns.probing(context.of(target)) == "0"
     )
 
 
 def open_to_proxies() -> Gate[Target]:
-    """PowerDNS' pod lacks the annotation against proxies."""
+    """Detect that the PowerDNS pod lacks the annotation that exempts it from DNS proxies."""
     return _felt(
-        "PowerDNS' pod lacks the annotation against proxies",
+        "the PowerDNS pod lacks the proxy exemption annotation",
         lambda target: not dns.pod(context.of(target)).kept_from_proxies,
     )
 
 
 def unanswered(which: str) -> Gate[Target]:
-    """A DNS server does not answer the query for the zone's SOA. which: a field of `chapters.dns.Snapshot`."""
+    """Detect that a DNS server does not answer SOA queries. which: a field of `chapters.dns.Snapshot`."""
     return _felt(
         f"the {which} does not answer",
         lambda target: serials.soa(dns.soa(context.of(target), which)) is None,
@@ -230,53 +232,53 @@ def unanswered(which: str) -> Gate[Target]:
 
 
 def dns_vip_unreachable() -> Gate[Target]:
-    """The DNS VIP accepts no connection, from any place."""
+    """Detect that neither the workstation nor the VPS can connect to the DNS VIP."""
 
     def observe(target: Target) -> bool:
         places = (target.vantages["workstation"], target.vantages["vps"])
         vip = str(target.inventory.vips.dns)
-        # Each connection confirms the ARP entry of the node that announced it, which then would never expire.
+        # Each connection refreshes the ARP entry for the VIP, so without a flush the entry would never expire.
         for host in ("workstation", "gateway") if reach.lab_of(target) else ():
             reach.within(target, host, "ip", "neighbour", "flush", "to", vip)
         return not any(isinstance(tcp.connect(each, vip, _DNS, 2.0), Connected) for each in places)
 
-    return _felt("nothing reaches the DNS VIP", observe)
+    return _felt("the DNS VIP is unreachable", observe)
 
 
 def passed_on() -> Gate[Target]:
-    """The VPS presents the cluster's certificate for an unknown name."""
+    """Detect that the VPS serves the cluster's certificate for an unknown hostname."""
     return _felt(
-        "the VPS shows for an unknown name what the cluster shows",
+        "the VPS serves the cluster's certificate for an unknown hostname",
         lambda target: public_path.forwarded(public_path.unknown_sni(context.of(target))),
     )
 
 
 def provider_fails(status: int) -> Gate[Target]:
-    """The identity provider answers with this status at its public name."""
+    """Detect that the identity provider returns an HTTP status at its public hostname."""
 
     def observe(target: Target) -> bool:
         found = identity.described(context.of(target)).values()
         return any(isinstance(each, Response) and each.status == status for each in found)
 
-    return _felt(f"the identity provider answers with HTTP {status}", observe)
+    return _felt(f"the identity provider returns HTTP {status}", observe)
 
 
 def provider_calls_itself(host: str) -> Gate[Target]:
-    """At its public name, the identity provider's issuer is this one."""
+    """Detect that the identity provider's public discovery document names ``host`` as the issuer."""
 
     def observe(target: Target) -> bool:
         found = identity.described(context.of(target)).values()
         named = filled(target, host)
         return any(isinstance(each, identity.Described) and host_of(each.issuer) == named for each in found)
 
-    return _felt("the identity provider's issuer is its name inside the cluster", observe)
+    return _felt("the identity provider's issuer is its cluster-internal hostname", observe)
 
 
 def unsynced(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
-    """ExternalSecrets of a ClusterSecretStore have failed, which each does only at its next refresh.
+    """Detect that a ClusterSecretStore's ExternalSecrets have failed, which happens at their next refresh.
 
-    ready, version: the state of the store, and the version of the secrets engine that it reads. A store that is
-    Ready is the cause only if all of them have failed.
+    ready: the store's expected state. A Ready store is the cause only if all its ExternalSecrets have failed.
+    version: the KV secrets engine version that the store reads.
     """
 
     def observe(target: Target) -> bool:
@@ -290,7 +292,7 @@ def unsynced(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
 
 
 def drawn(namespace: str, name: str, *, seconds: int) -> Gate[Target]:
-    """A Secret is generated again, so many seconds after a requested refresh. name: of the ExternalSecret."""
+    """Detect that an ExternalSecret was refreshed more than ``seconds`` after its creation."""
     path = f"/apis/external-secrets.io/v1beta1/namespaces/{namespace}/externalsecrets/{name}"
 
     def observe(target: Target) -> bool:
@@ -301,11 +303,11 @@ def drawn(namespace: str, name: str, *, seconds: int) -> Gate[Target]:
             return False
         return (datetime.fromisoformat(again) - datetime.fromisoformat(made)).total_seconds() > seconds
 
-    return _felt(f"{name} is generated again {seconds} s after a refresh was requested", observe)
+    return _felt(f"ExternalSecret {name} is refreshed more than {seconds} s after its creation", observe)
 
 
 def rolling(name: str) -> Gate[Target]:
-    """The status of a workload counts a pod of an earlier version; a busy controller writes it late."""
+    """Detect that a workload's status counts an outdated pod. A busy controller updates the status late."""
 
     def observe(target: Target) -> bool:
         return any(one.name == name and one.old for one in rollouts.rollouts(reach.api(target)))
@@ -314,7 +316,7 @@ def rolling(name: str) -> Gate[Target]:
 
 
 def unscheduled(namespace: str, name: str) -> Gate[Target]:
-    """A pod of a workload is Pending while another one runs."""
+    """Detect that one pod of a workload is Pending while another is Running."""
 
     def observe(target: Target) -> bool:
         found = _alive(target, namespace)
@@ -324,7 +326,7 @@ def unscheduled(namespace: str, name: str) -> Gate[Target]:
 
 
 def waits(namespace: str, reason: str) -> Gate[Target]:
-    """A container of a namespace is waiting. reason: as in the API."""
+    """Detect that a container in a namespace is waiting with the given reason."""
 
     def observe(target: Target) -> bool:
         found, wanted = identity.waiting(context.of(target)), (filled(target, namespace), reason)
@@ -334,7 +336,7 @@ def waits(namespace: str, reason: str) -> Gate[Target]:
 
 
 def out_of_memory(pod: str) -> Gate[Target]:
-    """A container of a pod was restarted after OOMKilled."""
+    """Detect that a container in the pod was OOMKilled and restarted."""
     return _felt(
         "a container was OOMKilled",
         lambda target: any(
@@ -344,7 +346,7 @@ def out_of_memory(pod: str) -> Gate[Target]:
 
 
 def runs(path: str, words: str) -> Gate[Target]:
-    """All pods of a Deployment have these words in their template. path: the Deployment's, in the API."""
+    """Detect that the Deployment at an API path has rolled out a pod template that contains the given text."""
 
     def observe(target: Target) -> bool:
         found = get(target, filled(target, path)) or {}
@@ -354,7 +356,7 @@ def runs(path: str, words: str) -> Gate[Target]:
 
 
 def troubled(kind: str, name: str, trouble: str) -> Gate[Target]:
-    """A source or Kustomization of Flux is not Ready for this reason (`probes.gitops.flux_troubles`)."""
+    """Detect that a Flux source or Kustomization is not Ready for a reason in `probes.gitops.flux_troubles`."""
     look = flux.kustomizations if kind == "Kustomization" else flux.sources
 
     def observe(target: Target) -> bool:
@@ -365,7 +367,7 @@ def troubled(kind: str, name: str, trouble: str) -> Gate[Target]:
 
 
 def upgraded(name: str, status: str) -> Gate[Target]:
-    """A HelmRelease has more than one revision, and the latest has this status of Helm."""
+    """Detect that a HelmRelease has several revisions and the latest has the given Helm status."""
 
     def observe(target: Target) -> bool:
         found = (one.upgrades for one in flux.helm_releases(reach.api(target)) if one.name == name)
@@ -375,7 +377,7 @@ def upgraded(name: str, status: str) -> Gate[Target]:
 
 
 def shared(key: str) -> Gate[Target]:
-    """Several Kustomizations have applied an object. key: as of `flux.object_key`, with names in braces."""
+    """Detect that several Kustomizations have applied one object. key: in the format of `flux.object_key`."""
 
     def observe(target: Target) -> bool:
         found = ownership.twice(flux.kustomizations(reach.api(target)))
@@ -385,7 +387,7 @@ def shared(key: str) -> Gate[Target]:
 
 
 def undelivered(name: str) -> Gate[Target]:
-    """An Alert did not reach its provider."""
+    """Detect that a Flux Alert was not delivered to its provider."""
 
     def observe(target: Target) -> bool:
         return any(one.failed and one.name == name for one in flux.alerts(reach.api(target)))

@@ -1,4 +1,4 @@
-"""Replace names in braces by values of the inventory and of the cluster."""
+"""Expand placeholders such as "{cluster.domain}" with values from the inventory and the cluster."""
 
 from __future__ import annotations
 
@@ -26,21 +26,25 @@ _PODS_OF, _NAME_OF = "pods of ", "name of "
 
 
 def filled(target: Target, words: str, *, on: str = "", escaped: bool = False) -> str:
-    """Return the text with the names in braces replaced.
+    """Return the text with its placeholders expanded.
 
-    Names are the inventory's keys with dots, as "{cluster.domain}" or "{services.vault.namespace}"; values derived from
-    these (`_DERIVED`); "{node}" and "{address}", the name and the planned address of the host ``on``; "{name of HOST}";
-    and values from the API: "{pods of HOST}", the pod network of a node, HOST in the words of `faults.hosts`;
-    "{image}", that of the probe pods; "{secret store}", the ClusterSecretStore; "{dns service}", the Service with
-    the DNS VIP; "{website service}", the one behind the test website; "{sealed secret}", the path of the Secret of a
-    SealedSecret; "{git url}", that of the platform's GitRepository; "{above etcd}", a fifth more bytes than etcd's
-    database has.
+    A placeholder is a dotted inventory key such as "{services.vault.namespace}", a key of `_DERIVED`, or one of:
+
+    * "{node}", "{address}": the name and the inventory address of the host ``on``.
+    * "{name of HOST}", "{pods of HOST}": a node's name and pod CIDR. HOST is a selector (`faults.hosts`).
+    * "{image}": the image of the probe pods.
+    * "{secret store}": the name of the ClusterSecretStore.
+    * "{dns service}": the Service that has the DNS VIP.
+    * "{website service}": the Service behind the test website.
+    * "{sealed secret}": the API path of a Secret that a SealedSecret manages.
+    * "{git url}": the URL of the platform's GitRepository.
+    * "{above etcd}": 120% of the etcd database size, in bytes.
 
     escaped: escape the values for a regular expression.
 
     Raises:
         LookupError: the inventory has no such key.
-        CannotObserve: the API does not answer.
+        CannotObserve: the API does not respond.
 
     """
 
@@ -52,7 +56,7 @@ def filled(target: Target, words: str, *, on: str = "", escaped: bool = False) -
 
 
 def filled_in(target: Target, value: Any, *, on: str = "") -> Any:
-    """Return JSON with the names in braces replaced in all its texts and keys. Raises as ``filled``."""
+    """Expand the placeholders in all keys and strings of a JSON value. Raises the same errors as ``filled``."""
     if isinstance(value, str):
         return filled(target, value, on=on)
     if isinstance(value, Mapping):
@@ -95,11 +99,11 @@ def _dns_service(target: Target) -> str:
     for each in powerdns.services(reach.api(target), namespace):
         if vip in each.external_addresses:
             return each.name
-    raise LookupError(f"no Service of {namespace} has {vip}")
+    raise LookupError(f"no Service in namespace {namespace} has the address {vip}")
 
 
 def _sealed(target: Target) -> str:
-    # From the end: the first ones of the lab belong to backups, whose drills would fail too.
+    # Use the last SealedSecret: the first ones in the lab belong to backups, whose restore tests would fail too.
     for each in reversed(sealed_secrets.sealed_secrets(reach.api(target))):
         return f"/api/v1/namespaces/{each.namespace}/secrets/{each.name}"
     raise LookupError("the cluster has no SealedSecret")
@@ -116,13 +120,13 @@ def _above_etcd(target: Target) -> str:
     inventory = target.inventory
     files = [file for name in inventory.etcd_credentials if (file := inventory.credentials[name].file)]
     if not files:
-        raise LookupError("the inventory has no files of credentials for etcd")
+        raise LookupError("the inventory has no etcd credential files")
     urls = (etcd.endpoint(node.address) for node in reversed(inventory.controlplanes))
     for url in urls:
         found = etcd.status(target.vantages["workstation"], url, etcd.Certificates(*files))
         if isinstance(found, etcd.Status):
             return str(found.database_bytes * 6 // 5)
-    raise LookupError("no member of etcd answers")
+    raise LookupError("no etcd member responds")
 
 
 def _backend(target: Target) -> str:
@@ -133,7 +137,7 @@ def _backend(target: Target) -> str:
     )
     for each in found:
         return str(each["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"])
-    raise LookupError(f"{where} has no Ingress")
+    raise LookupError(f"namespace {where} has no Ingress")
 
 
 def _relative(inventory: Strict, host: str) -> str:
@@ -143,7 +147,7 @@ def _relative(inventory: Strict, host: str) -> str:
 def _pods_of(target: Target, node: str) -> str:
     for found in pod_ranges(reach.api(target)).get(node, ()):
         return str(ipaddress.ip_network(found))
-    raise LookupError(f"{node} has no range for its pods")
+    raise LookupError(f"node {node} has no pod CIDR")
 
 
 def _there(inventory: Strict, name: str) -> Any:
@@ -161,7 +165,7 @@ def _there(inventory: Strict, name: str) -> Any:
 
 
 def _pool(inventory: Strict, of: IPv4Address | None = None) -> Pool:
-    """Return the pool with this address; without one, the first that assigns addresses automatically."""
+    """Return the pool that contains the address or, by default, the first pool with auto-assignment."""
     for pool in inventory.pools:
         if any(of in each for each in pool.addresses) if of else pool.auto_assign:
             return pool
@@ -174,7 +178,7 @@ def _half(inventory: Strict) -> str:
 
 
 def _cilium(inventory: Strict) -> Cilium:
-    """Without Cilium, its usual names: a fault then says that its object does not exist."""
+    """Return the Cilium settings, or the defaults, so that a fault can report which object is missing."""
     return inventory.cni.cilium or Cilium(replaces_kube_proxy=False)
 
 

@@ -1,1 +1,1 @@
-"""Programs that stand for a harmful component that cannot be installed here."""
+"""Simulators of misbehaving components that cannot be installed in the lab."""

@@ -1,8 +1,8 @@
-"""A DNS proxy that cuts zone transfers off, as Cilium's did: it forwards only the first message of an answer.
+"""A DNS proxy that truncates zone transfers, as Cilium's did, by forwarding only the first response message.
 
     python intercepting_proxy.py LISTEN PORT SERVER LINGER
 
-It accepts DNS over TCP at LISTEN:PORT and forwards each connection to SERVER:53. If an answer has a second message, the
+It accepts DNS over TCP at LISTEN:PORT and forwards each connection to SERVER:53. If a response has a second message, the
 proxy forwards neither that nor any later one, and closes the connection after LINGER seconds. It needs only the
 standard library, so it starts with any Python.
 """
@@ -18,7 +18,7 @@ _CHUNK = 1 << 16
 
 
 async def _message(reader: asyncio.StreamReader) -> bytes:
-    """Return one message with its length; empty at the end of the stream."""
+    """Read one DNS message including its length prefix. Return empty bytes at the end of the stream."""
     try:
         length = await reader.readexactly(_LENGTH)
         return length + await reader.readexactly(int.from_bytes(length, "big"))
@@ -49,7 +49,7 @@ async def _intercepted(
         answers.write(first)
         await answers.drain()
         if first and await _message(upstream):
-            # Runs until it is killed.
+            # The event is never set, so the connection stalls until the timeout.
             await asyncio.wait_for(asyncio.Event().wait(), linger)
     except (TimeoutError, ConnectionError):
         pass

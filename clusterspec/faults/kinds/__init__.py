@@ -1,1 +1,1 @@
-"""The kinds of faults; the parameters of each are its fields."""
+"""Fault kinds: reusable injection mechanisms, configured through their dataclass fields."""

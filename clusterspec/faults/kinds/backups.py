@@ -1,6 +1,6 @@
-"""Runs of a backup that go wrong, a schedule that has stopped, and the repositories in the lab's backup store.
+"""Fault kinds for bad backup runs, stopped schedules and damaged repositories in the lab's backup store.
 
-The `path` of each kind is that of the backup's CronJob.
+In each kind, `path` is the API path of the backup CronJob.
 """
 
 from __future__ import annotations
@@ -40,13 +40,13 @@ cat /dev/zero >"$1/filler" || true
 
 @dataclass(frozen=True, slots=True)
 class OfBackup(FaultKind):
-    """The common part. path: of the CronJob in the API, with names in braces (`faults.words`)."""
+    """Base class for backup faults. path: the CronJob's API path, with placeholders (`faults.words`)."""
 
     path: str
 
     @property
     def places(self) -> frozenset[str]:
-        """The CronJob, which stands for its repository too."""
+        """The CronJob's path, which also represents its backup repository."""
         return frozenset({f": {self.path}"})
 
     def _why_not(self, target: Target) -> str | None:
@@ -59,7 +59,7 @@ class OfBackup(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class LastStartBackdated(OfBackup):
-    """The CronJob has last started a Job so many days ago. Its deadline must keep the controller from catching up."""
+    """Backdate the CronJob's last start by ``days``. Its starting deadline must prevent a catch-up run."""
 
     days: int
 
@@ -75,14 +75,18 @@ class LastStartBackdated(OfBackup):
             send(target, "PATCH", f"{place}/status", {"status": {"lastScheduleTime": saved}})
 
     def _is_reverted(self, target: Target, place: str, saved: str | None) -> bool:
-        """A start that was due meanwhile may have followed."""
+        """Accept the saved start time or a recent one, since a scheduled Job may have started meanwhile."""
         now = _last_start(target, place)
         return now == saved or (now or "") > (datetime.now(UTC) - timedelta(days=1)).isoformat()
 
 
 @dataclass(frozen=True, slots=True)
 class BackupRun(OfBackup):
-    """The CronJob has run once more. pod: a patch of that run's pod (`faults.kinds.patches`). fails: as it ends."""
+    """Run an extra Job from the CronJob.
+
+    pod: a patch for the Job's pod spec (`faults.kinds.patches`).
+    fails: whether the Job is expected to fail.
+    """
 
     pod: Mapping[str, Any] = field(default_factory=dict[str, Any])
     fails: bool = False
@@ -102,11 +106,11 @@ class BackupRun(OfBackup):
         ended = eventually(
             lambda: backups.job(reach.api(target), metadata["namespace"], name),
             lambda found: bool(found.succeeded or found.over),
-            expected=f"the Job {name} has ended",
+            expected=f"the Job {name} has finished",
             timeouts=_ENDS,
         )
         if bool(ended.over) != self.fails:
-            raise LookupError(f"the run was to {'fail' if self.fails else 'succeed'}: {ended}")
+            raise LookupError(f"the backup Job was expected to {'fail' if self.fails else 'succeed'}: {ended}")
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         send(target, "DELETE", _job_path(place), {"propagationPolicy": "Foreground"}, fine=(NOT_FOUND,))
@@ -117,10 +121,10 @@ class BackupRun(OfBackup):
 
 @dataclass(frozen=True, slots=True)
 class TimePassed(FaultKind):
-    """What earlier parts have written is now old enough that a drill expects it in the next backup."""
+    """Wait until data written by earlier parts is old enough for a restore test to expect it in the next backup."""
 
     def _inject(self, _target: Target, _place: str, _saved: None) -> None:
-        # Times of files and Jobs are whole seconds.
+        # File and Job timestamps have a resolution of one second.
         eventually(
             lambda: True, bool, expected="time passes", timeouts=Timeouts(60.0, hold=MARGIN_SECONDS + 3)
         )
@@ -134,7 +138,7 @@ class TimePassed(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class RepositoryKept(OfBackup):
-    """The repository is copied, and the copy takes its place afterwards. A later part of the fault changes it."""
+    """Copy the repository before a later part of the fault changes it, and restore the copy on revert."""
 
     def _save(self, target: Target, place: str) -> str:
         return _repository(target, place)
@@ -160,7 +164,7 @@ class RepositoryKept(OfBackup):
 
 @dataclass(frozen=True, slots=True)
 class PacksDamaged(RepositoryKept):
-    """The first byte of each pack has changed, so the newest backup is hit whichever packs it uses."""
+    """Corrupt the first byte of every restic pack, so the latest backup is damaged whichever packs it uses."""
 
     def _inject(self, target: Target, place: str, saved: str) -> None:
         super(PacksDamaged, self)._inject(target, place, saved)
@@ -172,7 +176,7 @@ class PacksDamaged(RepositoryKept):
 
 @dataclass(frozen=True, slots=True)
 class StoreFilled(OfBackup):
-    """The repository is on a file system without a free block."""
+    """Put the repository on a file system that has no free space."""
 
     def _save(self, target: Target, place: str) -> str:
         return f"{backup_store.DISK}/{_repository(target, place)}"
@@ -208,13 +212,13 @@ def _repository(target: Target, cron_job: str) -> str:
 
 
 def _folders(target: Target, repository: str) -> tuple[Path, Path]:
-    """Return the repository's folder on this machine, and that of its copy."""
+    """Return the local directories of the repository and of its saved copy."""
     folder = reach.lab(target).backup_storage / repository
     return folder, folder.with_suffix(".before-fault")
 
 
 def _on_store(target: Target, script: str, folder: str) -> str:
-    """Run a script among the mounts of the store's machine. Raises OSError."""
+    """Run a script in the mount namespace of the backup store's machine. Raises OSError."""
     lab = reach.lab(target)
     for running in machine.running(lab.name):
         if running.host == backup_store.HOST:

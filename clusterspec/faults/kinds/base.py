@@ -1,7 +1,7 @@
-"""The common part of the kinds: the memo, the order of steps, and the suspension of controllers that would reconcile.
+"""Base classes for fault kinds: save the original state, order the steps, and suspend reconciling controllers.
 
-The protected methods of a kind each concern one place: the path of an object, the name of a host, or "" if there is
-only one. They return JSON for the memo.
+Each protected method handles one "place": an object's API path, a host name, or "" if the kind changes only one
+thing. Saved values must be JSON, because they are written to the journal as the ``memo``.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from clusterspec.provisioning.target import Target
 
 
 class FaultKind(ABC):
-    """A change of one or more places. By default it needs a lab."""
+    """Base class for a change to one or more objects or hosts. Requires a lab by default."""
 
     __slots__ = ()
 
@@ -27,7 +27,7 @@ class FaultKind(ABC):
 
     @property
     def places(self) -> frozenset[str]:
-        """The places of `Kind.places`; by default none that another fault could change too."""
+        """The resources that could conflict with another fault (`Kind.places`); none by default."""
         return frozenset()
 
     def available(self, target: Target) -> str | None:
@@ -38,11 +38,11 @@ class FaultKind(ABC):
             return str(missing)
 
     def _why_not(self, target: Target, /) -> str | None:
-        """Likewise. Raises LookupError if the target lacks the object of the fault."""
+        """Return why the fault is unavailable, or None. Raises LookupError if the affected object is missing."""
         return None if reach.lab_of(target) else reach.NO_MACHINES
 
     def before(self, target: Target) -> SavedState:
-        """Return the memo: the state of each place, and the reconcilers to suspend."""
+        """Return the original state of each place and the reconcilers to suspend."""
         saved = {place: self._save(target, place) for place in self._where(target)}
         if not saved:
             raise LookupError(f"{target.name} has nothing that {self} could change")
@@ -71,7 +71,7 @@ class FaultKind(ABC):
         return ("",)
 
     def _save(self, _target: Target, _place: str, /) -> Any:
-        """Return what is needed to restore a place. Raises LookupError if it does not have the expected state."""
+        """Return the state needed to restore a place. Raises LookupError if the current state is unexpected."""
         return None
 
     @abstractmethod
@@ -98,7 +98,7 @@ class FaultKind(ABC):
 
 
 class Change(FaultKind):
-    """A value that is replaced, and written back afterwards."""
+    """Base class for a fault that replaces a value and writes the original back on revert."""
 
     __slots__ = ()
 

@@ -1,4 +1,4 @@
-"""Wrong certificates of websites: from another authority, or expired."""
+"""Fault kinds that give a website an expired certificate or a certificate from the wrong CA."""
 
 from __future__ import annotations
 
@@ -30,15 +30,16 @@ _NO_ACME = "the inventory has no [acme]"
 _HTTPS = 443
 UNTRUSTED = "clusterspec untrusted authority"
 LONG_AGO = "2001-01-01T00:00:00Z"
-"""The time of a renewal that never happened."""
+"""A renewal time that is long overdue."""
 Json = dict[str, Any]
 
 
 @dataclass(frozen=True, slots=True)
 class OtherAuthority(OfCluster, Change):
-    """The issuer uses the other ACME environment, and one website has a certificate from there.
+    """Switch the issuer to the other ACME environment and reissue one website's certificate.
 
-    service: the website's, in the inventory. The ConfigMap with root certificates for programs gets the staging ones.
+    The staging roots are also added to the CA bundle ConfigMap that applications use.
+    service: the website's name in the inventory.
     """
 
     service: str
@@ -80,11 +81,11 @@ class OtherAuthority(OfCluster, Change):
 
 @dataclass(frozen=True, slots=True)
 class UntrustedCertificate(FaultKind):
-    """A website's Secret contains a valid certificate for its name, from an untrusted authority.
+    """Put an otherwise valid certificate from an untrusted CA into a website's TLS Secret.
 
-    service: the website's, in the inventory.
-    expired: the certificate is self-signed instead, expired yesterday, and its renewal is overdue.
-    cert-manager must be scaled down meanwhile, because it would replace the certificate at once.
+    cert-manager must be scaled down, or it would replace the certificate immediately.
+    service: the website's name in the inventory.
+    expired: use a self-signed certificate that expired yesterday instead, and mark its renewal as overdue.
     """
 
     service: str
@@ -113,7 +114,7 @@ class UntrustedCertificate(FaultKind):
             forget(target, place)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        # cert-manager sets the next time of renewal, which differs from the earlier one.
+        # cert-manager sets a new renewal time, so the original time cannot be compared.
         wanted = certificate(target, self.service)
         overdue = self.expired and wanted.renewal is not None and wanted.renewal <= datetime.now(tz=UTC)
         return _is_issued(target, wanted) and not overdue and not self._is_untrusted(target)
@@ -127,13 +128,13 @@ class UntrustedCertificate(FaultKind):
 
 
 def certificate(target: Target, service: str) -> cert_manager.CertificateResource:
-    """Return what is asked for the host of a service of the inventory. Raises LookupError when nothing is."""
+    """Return the Certificate for the host of an inventory service. Raises LookupError if there is none."""
     namespace = filled(target, f"{{services.{service}.namespace}}")
     host = filled(target, f"{{services.{service}.host}}")
     for each in cert_manager.certificate_resources(reach.api(target), namespace):
         if host in each.names:
             return each
-    raise LookupError(f"no Certificate in {namespace} is for {host}")
+    raise LookupError(f"no Certificate in namespace {namespace} covers {host}")
 
 
 def forget(target: Target, path: str) -> None:
@@ -142,7 +143,7 @@ def forget(target: Target, path: str) -> None:
 
 
 def ending(authority: str) -> Callable[[Target, Path], None]:
-    """Return a function that signs the certificate in a file anew, for three days. authority: in the lab's PKI."""
+    """Return a function that reissues a certificate file for three days. authority: a CA in the lab's PKI."""
 
     def sign(target: Target, file: Path) -> None:
         file.write_bytes(_ending(target, authority, file.read_bytes()))
@@ -151,7 +152,7 @@ def ending(authority: str) -> Callable[[Target, Path], None]:
 
 
 def ending_in_kubeconfig(target: Target, file: Path) -> None:
-    """Sign the client certificate in a kubeconfig anew, for three days."""
+    """Reissue the client certificate in a kubeconfig so that it expires in three days."""
     text = file.read_text()
     old = yaml.safe_load(text)["users"][0]["user"]["client-certificate-data"]
     file.write_text(text.replace(old, _encoded(_ending(target, "shared/ca", base64.b64decode(old)))))
@@ -170,7 +171,7 @@ def _ending(target: Target, authority: str, pem: bytes) -> bytes:
 
 
 def made(names: list[str], *, by: str, days: int) -> tuple[bytes, bytes]:
-    """Return a certificate for these names with so many days of validity left, and its key, as PEM."""
+    """Return a PEM certificate for the hostnames that expires in ``days``, and its private key."""
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(tz=UTC)
     begins, ends = now - timedelta(days=91), now + timedelta(days=days)
     return signed(key, names[0][:64], by=by, begins=begins, ends=ends, names=names)
@@ -185,7 +186,7 @@ def signed(
     ends: datetime,
     names: list[str] | None = None,
 ) -> tuple[bytes, bytes]:
-    """Return a certificate, signed with its own key whatever issuer it names, and that key, as PEM."""
+    """Return a PEM certificate and its key. The certificate is self-signed, but names ``by`` as its issuer."""
     builder = (
         x509.CertificateBuilder()
         .subject_name(x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)]))
@@ -216,7 +217,7 @@ def _is_issued(target: Target, wanted: cert_manager.CertificateResource) -> bool
 
 
 def _bundle(target: Target) -> tuple[str, str]:
-    """Return the path and the key of the ConfigMap with the root certificates for programs beside the website."""
+    """Return the API path and data key of the CA bundle ConfigMap in the test website's namespace."""
     own = target.inventory.internal_ca
     return f"{filled(target, beside('test-app', 'v1 configmaps'))}/{own.bundle}", own.bundle_key
 

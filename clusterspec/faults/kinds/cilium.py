@@ -1,4 +1,4 @@
-"""Changes of single agents and endpoints of Cilium."""
+"""Fault kinds that change individual Cilium agents and endpoints."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from clusterspec.provisioning.target import Target
 NAMESPACE = "{cilium namespace}"
 _SETTINGS = "/tmp/cilium/config-map"  # noqa: S108 - in the agent's pod
 _STARTED = Timeouts(within=420.0, every=2.0)
-"""An agent compiles its datapath when it starts."""
+"""The startup timeout is long because a Cilium agent compiles its datapath first."""
 
 
 def agents(target: Target) -> Agents:
-    """Return the agents of a target."""
+    """Return the target's Cilium agents."""
     return Agents(
         reach.api(target),
         filled(target, NAMESPACE),
@@ -34,15 +34,15 @@ def agents(target: Target) -> Agents:
 
 
 def no_agent() -> Gate[Target]:
-    """The symptom that a node has no agent."""
+    """Return a gate that detects a node without a Cilium agent."""
     return found("NoAgent", lambda target: agents(target).absent())
 
 
 @dataclass(frozen=True, slots=True)
 class AgentConfigured(Change):
-    """A CiliumNodeConfig overrides a key of Cilium's ConfigMap for one node, whose agent is restarted.
+    """Override a Cilium setting on one node with a CiliumNodeConfig, and restart the node's agent.
 
-    on: the node, in the words of `faults.hosts`.
+    on: a host selector (`faults.hosts`).
     """
 
     on: str
@@ -51,7 +51,7 @@ class AgentConfigured(Change):
 
     @property
     def places(self) -> frozenset[str]:
-        """The agent."""
+        """The Cilium agent on the selected node."""
         return frozenset({f"the agent of Cilium on {self.on}"})
 
     def _why_not(self, target: Target) -> str | None:
@@ -67,7 +67,7 @@ class AgentConfigured(Change):
         return pod if pod and pod.ready else None
 
     def _read(self, target: Target, place: str) -> str | None:
-        """Return the value with which the agent has started; None unless it is ready."""
+        """Return the value that the agent started with, or None if the agent is not ready."""
         if (pod := self._agent(target, place)) is None:
             return None
         return (
@@ -112,7 +112,7 @@ class AgentConfigured(Change):
 
 @dataclass(frozen=True, slots=True)
 class EndpointRemoved(FaultKind):
-    """The CiliumEndpoint of a pod is deleted. An earlier part of the fault has created the pod, and removes it."""
+    """Delete a pod's CiliumEndpoint. An earlier part of the fault creates and removes the pod."""
 
     namespace: str
     pod: str

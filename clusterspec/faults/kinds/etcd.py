@@ -1,4 +1,4 @@
-"""Members and alarms of etcd, by etcdctl."""
+"""Fault kinds that change etcd members and alarms with etcdctl."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.provisioning.target import Target
 
 @dataclass(frozen=True, slots=True)
 class MemberAdded(FaultKind):
-    """etcd has one more member, which never starts: a quorum needs one member more."""
+    """Add an etcd member that never starts, which raises the quorum by one."""
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
         if not _never_started(target):
@@ -30,7 +30,7 @@ class MemberAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class AlarmsDisarmed(FaultKind):
-    """Changes nothing; its reverting ends the alarms that another part of the fault has raised."""
+    """Disarm, on revert, the etcd alarms raised by another part of the fault. Injection changes nothing."""
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
         pass
@@ -48,7 +48,7 @@ def alarms(target: Target) -> str:
 
 
 def has_low_quota(target: Target, node: str) -> bool:
-    """Return whether the member on a node answers, with less than 1 GiB as its quota."""
+    """Return whether the etcd member on a node responds and has a quota below 1 GiB."""
     lab = reach.lab(target)
     pki = lab.root(lab.controlplanes[0].name) / "etc/kubernetes/pki/etcd"
     files = Certificates(*(pki / name for name in _FILES.values()))
@@ -59,7 +59,7 @@ def has_low_quota(target: Target, node: str) -> bool:
 
 
 def _never_started(target: Target) -> list[str]:
-    """Return the ids of the members without a name."""
+    """Return the IDs of members that never started and therefore have no name."""
     found = json.loads(_etcdctl(target, "member", "list", "--write-out=json"))["members"]
     return [f"{each['ID']:x}" for each in found if not each.get("name")]
 

@@ -1,7 +1,7 @@
-"""Changed files of a lab's machines, or of its layer 00.
+"""Fault kinds that change files on lab machines or in layer 00.
 
-The original is kept beside the file until everything is restored. So the memo contains no content, and reverting can be
-interrupted at any point.
+A backup copy stays next to each file until everything is restored. The journal therefore holds no file content, and a
+revert can safely be interrupted at any point.
 """
 
 from __future__ import annotations
@@ -32,14 +32,15 @@ Pairs = tuple[tuple[str, str], ...]
 
 @dataclass(frozen=True, slots=True)
 class FileChanged(FaultKind):
-    """Files of a machine are edited, and the program that reads them is restarted if necessary.
+    """Edit files on a machine and optionally restart the service that reads them.
 
-    on: which hosts, in the words of `faults.hosts`. paths: absolute, as on the machine; except the first, those in
-    missing folders are ignored. changes: pairs (regular expression, replacement). Names in braces are replaced in all
-    of them (`faults.words`).
-    restarts: the program to restart; "" for none.
-    api: it is an API server, which is killed instead of terminated; the next one follows when it answers again. If all
-    were down together, the kubelets would back off and start no pod for up to a minute.
+    Paths and changes may contain placeholders (`faults.words`).
+    on: a host selector (`faults.hosts`).
+    paths: absolute paths on the machine. Paths after the first are ignored if their directory is missing.
+    changes: pairs of regular expression and replacement.
+    restarts: the service to restart; "" for none.
+    api: the service is an API server. API servers are killed rather than terminated, one at a time. If all were down
+    together, the kubelets would back off and start no pods for up to a minute.
     """
 
     on: str
@@ -50,7 +51,7 @@ class FileChanged(FaultKind):
 
     @property
     def places(self) -> frozenset[str]:
-        """The files."""
+        """The paths of the edited files."""
         return frozenset(f"{self.on}: {path}" for path in self.paths)
 
     def _where(self, target: Target) -> Iterable[str]:
@@ -89,18 +90,19 @@ class FileChanged(FaultKind):
 
 
 def command_line(on: str, program: str, *changes: tuple[str, str], api: bool = False) -> FileChanged:
-    """A program runs with other command line arguments: both its definition, used at boot, and the live copy change."""
+    """Return a fault kind that changes a service's arguments in both its boot definition and its live copy."""
     paths = tuple(f"/{place}/{program}/run" for place in ("etc/s6", "run/service"))
     return FileChanged(on, paths, changes, restarts=program, api=api)
 
 
 @dataclass(frozen=True, slots=True)
 class FileMade(FaultKind):
-    """A file is replaced, or exists although it should not.
+    """Replace a file, or create a file that should not exist.
 
-    on: a host, in the words of `faults.hosts`, `LAYER_00`, `OPERATOR` or `HYPERVISOR`. path: from its root.
-    make: writes the given file; its content may differ each time.
-    restarts: the program of the host to restart; "" for none.
+    on: a host selector (`faults.hosts`), `LAYER_00`, `OPERATOR` or `HYPERVISOR`.
+    path: relative to the root directory of ``on``.
+    make: writes the given file; the content may differ each time.
+    restarts: the service to restart on the host; "" for none.
     """
 
     on: str
@@ -157,13 +159,13 @@ def put_back(target: Target, host: str, program: str, files: Iterable[Path], *, 
         restore(file)
     if changed:
         _restart(target, host, program, api=api)
-    # After the restart: an interrupted reverting is repeated as long as an original exists.
+    # Delete the backups only after the restart: an interrupted revert is retried as long as a backup exists.
     for file in changed:
         forget(file)
 
 
 def keep(file: Path) -> None:
-    """Keep the original, unless it is kept already."""
+    """Back up a file unless a backup already exists."""
     if not is_kept(file):
         # Renamed only when complete: a partial copy must not count as the original.
         half = _kept(file).with_suffix(".part")
@@ -172,7 +174,7 @@ def keep(file: Path) -> None:
 
 
 def change(file: Path, how: Callable[[str], str]) -> None:
-    """Keep the original and write the changed text; idempotent."""
+    """Back up a file and write the transformed text; idempotent."""
     keep(file)
     half = file.with_name(f"{file.name}.changed")
     shutil.copy2(_kept(file), half)
@@ -181,7 +183,7 @@ def change(file: Path, how: Callable[[str], str]) -> None:
 
 
 def restore(file: Path) -> None:
-    """Restore the original, and keep its copy."""
+    """Restore a file from its backup, and keep the backup."""
     if is_kept(file):
         half = file.with_name(f"{file.name}.restored")
         shutil.copy2(_kept(file), half)
@@ -189,12 +191,12 @@ def restore(file: Path) -> None:
 
 
 def forget(file: Path) -> None:
-    """Remove the copy of the original."""
+    """Delete a file's backup."""
     _kept(file).unlink(missing_ok=True)
 
 
 def is_kept(file: Path) -> bool:
-    """Return whether the copy of an original exists, so that something must still be restored."""
+    """Return whether a file has a backup, which means that it has not been fully restored yet."""
     return _kept(file).exists()
 
 
@@ -203,7 +205,7 @@ def _kept(file: Path) -> Path:
 
 
 def _restart(target: Target, host: str, program: str, *, api: bool = False) -> None:
-    """Restart a program; an API server is killed, since its termination takes a minute, and must answer again."""
+    """Restart a service and wait for it. An API server is killed, because a graceful shutdown takes a minute."""
     root = reach.lab(target).root(host)
     # A machine that is off reads the files at its next boot.
     if program and (root / "run/service" / program).exists() and reach.is_on(target, host):
@@ -216,7 +218,8 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
             _await_api(target, host)
             # If the VIP has left this node meanwhile, its kubelet would use a dead connection from the VIP for 45 s.
             _restart(target, host, "kubelet")
-            # Their watches back off for up to a minute, in which the controller manager takes every node for lost.
+            # The watches of these components back off for up to a minute, during which the controller manager
+            # considers every node lost.
             for each in _ELECTED:
                 _restart(target, host, each)
             _await_leaders(target)
@@ -237,7 +240,7 @@ def _await_api(target: Target, host: str) -> None:
     eventually(
         lambda: api_health(workstation, target.kubeconfig, address, timeout=2.0),
         lambda health: health.answering,
-        expected=f"the API server of {host} answers again",
+        expected=f"the API server on {host} responds again",
         timeouts=_API_BACK,
     )
 

@@ -1,4 +1,4 @@
-"""Changes of the platform's Git repository: a further branch with manifests for Flux, or a commit."""
+"""Fault kinds that push a branch of Flux manifests, or a commit, to the platform's Git repository."""
 
 from __future__ import annotations
 
@@ -22,9 +22,10 @@ _APPLIED = Timeouts(within=90.0, every=1.0)
 
 @dataclass(frozen=True, slots=True)
 class BranchPushed(FaultKind):
-    """The repository has another branch. files: path and text, with names in braces (`faults.words`).
+    """Push an additional branch.
 
-    after: what the push waits for, if it replaces the commit of an earlier part of the fault.
+    files: the content by path, with placeholders (`faults.words`).
+    after: a gate to wait for before overwriting a commit pushed by an earlier part of the fault.
     """
 
     branch: str
@@ -33,13 +34,13 @@ class BranchPushed(FaultKind):
 
     @property
     def places(self) -> frozenset[str]:
-        """The branch."""
+        """The pushed branch."""
         return frozenset({f"branch {self.branch}"})
 
     def _why_not(self, target: Target) -> str | None:
         gitops = target.inventory.gitops
         if gitops is None or not gitops.writable:
-            return "the inventory allows no push (gitops.writable)"
+            return "the inventory does not allow pushes (gitops.writable)"
         try:
             return f"the branch {self.branch} exists already" if self._exists(target) else None
         except LeftOut as missing:
@@ -69,7 +70,7 @@ class BranchPushed(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class TextCommitted(Change):
-    """A commit on the lab's own branch replaces a text in a file, and another one restores the file."""
+    """Commit a text replacement to the lab's branch. A second commit restores the file on revert."""
 
     path: str
     text: str

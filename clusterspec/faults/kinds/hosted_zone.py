@@ -1,4 +1,4 @@
-"""A changed record at the DNS provider of the lab's variant `gateway`."""
+"""A fault kind that changes a record at the DNS provider of the `gateway` lab variant."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _KEY = kubernetes.secret_path(hosted_zone.KEY_NAMESPACE, hosted_zone.KEY_SECRET)
 
 @dataclass(frozen=True, slots=True)
 class RecordChanged(Change):
-    """A name has another record of this type, or its first. It is written as cert-manager writes a challenge."""
+    """Create or replace a DNS record with a signed dynamic update, as cert-manager does for challenges."""
 
     zone: str
     label: str
@@ -27,12 +27,12 @@ class RecordChanged(Change):
 
     @property
     def name(self) -> str:
-        """The whole name."""
+        """The fully qualified record name."""
         return f"{self.label}.{self.zone}"
 
     @property
     def places(self) -> frozenset[str]:
-        """The record."""
+        """The changed DNS record."""
         return frozenset({f"{self.type} of {self.name}"})
 
     def _why_not(self, target: Target) -> str | None:
@@ -63,4 +63,4 @@ class RecordChanged(Change):
             port=dns.PORT,
         )
         if not isinstance(answer, dns.Answer) or answer.rcode != "NOERROR":
-            raise OSError(f"the DNS provider has not changed {self.name}: {answer}")
+            raise OSError(f"the DNS provider did not update {self.name}: {answer}")

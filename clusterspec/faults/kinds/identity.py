@@ -1,6 +1,6 @@
-"""Wrong settings of the identity provider: of its realm, clients, claims and login flow.
+"""Fault kinds that misconfigure the identity provider's realm, clients, claims and login flow.
 
-They are changed by Keycloak's admin API at its public name; other kinds of provider are not supported.
+Changes go through the Keycloak admin API at its public hostname. Other providers are not supported.
 """
 
 from __future__ import annotations
@@ -27,12 +27,16 @@ KEYCLOAK = "keycloak"
 
 @dataclass(frozen=True, slots=True)
 class ProviderChanged(Change):
-    """A setting of the realm has another value.
+    """Change a setting in the Keycloak realm.
 
-    of: "realm"; "client PARTY", as a relying party of the inventory is registered; "mapper SCOPE NAME", what is stated
-        about people; "step NAME", of the sign-in flow (a flow's name is its alias); or "secret PARTY", whether it
-        ``is_kept``, as Vault has it: the other one that it becomes is drawn, and it is put right from there.
-    settings: as Keycloak represents it, as a JSON merge patch.
+    settings: a JSON merge patch for Keycloak's representation of the resource.
+    of: the resource to change, one of:
+
+    * "realm": the realm itself.
+    * "client PARTY": the client of a relying party in the inventory.
+    * "mapper SCOPE NAME": a protocol mapper, which adds claims about users.
+    * "step NAME": a step of the login flow. A subflow is named by its alias.
+    * "secret PARTY": a client secret. It is the value from Vault if ``is_kept`` is true, and random otherwise.
     """
 
     of: str
@@ -54,7 +58,7 @@ class ProviderChanged(Change):
         if word == "realm":
             known.put_realm(value)
         elif word == "client":
-            # An attribute that is empty goes away.
+            # Keycloak deletes attributes that are set to an empty string.
             attributes = {key: each or "" for key, each in part(value, "attributes").items()}
             known.put_client({"clientId": _client_id(target, *name), **value, "attributes": attributes})
         elif word == "secret":
@@ -72,7 +76,7 @@ class ProviderChanged(Change):
 
     def _revert(self, target: Target, place: str, saved: JsonObject) -> None:
         self._write(target, place, saved)
-        # Keycloak makes a key for an algorithm that has none, and keeps it.
+        # Keycloak generates a fallback key for an algorithm that has no key, and never deletes it.
         if algorithm := part(dict(self.settings), "attributes").get("id.token.signed.response.alg"):
             known = keycloak(target)
             for each in known.call("GET", "/components", name=f"fallback-{algorithm}"):
@@ -103,36 +107,36 @@ class ProviderChanged(Change):
 
 
 def keycloak(target: Target) -> Keycloak:
-    """Return the provider's administration, by its public name. Raises OSError when it is none that is known."""
+    """Return a Keycloak admin client for the public hostname. Raises OSError for any other provider."""
     inventory = target.inventory
     known = credential(target, "identity-admin")
     found = administration(inventory, target.vantages["internet"], known, inventory.public_roots)
     if not isinstance(found, Keycloak):
-        raise OSError("the identity provider is none that can be broken")
+        raise OSError("fault injection supports only Keycloak as the identity provider")
     return found
 
 
 def steps(known: Keycloak) -> list[JsonObject]:
-    """Return the steps of the flow that people sign in by."""
+    """Return the steps of the browser login flow."""
     return executions(known, str((known.realm() or {}).get("browserFlow")))
 
 
 def named(step: JsonObject) -> str:
-    """Return what a step is called by faults."""
+    """Return the name that faults use for a login flow step."""
     return str(step["displayName"] if step.get("authenticationFlow") else step["providerId"])
 
 
 def secret(target: Target, namespace: str, name: str, key: str) -> Secret:
-    """Return one value of a Secret of the cluster. Raises OSError when it is not there."""
+    """Return one value of a Kubernetes Secret. Raises OSError if the value is missing."""
     path = f"/api/v1/namespaces/{namespace}/secrets/{name}"
     value = part(get(target, path) or {}, "data").get(key)
     if not value:
-        raise OSError(f"there is no {key} in the Secret {namespace}/{name}")
+        raise OSError(f"Secret {namespace}/{name} has no key {key}")
     return Secret(f"{name}/{key}", b64decode(value).decode())
 
 
 def why_not(target: Target, party: str = "") -> str | None:
-    """Say why this provider, or this client of it, cannot be broken; else None."""
+    """Return why faults cannot be injected into the provider or the given client, or None."""
     identity = target.inventory.identity
     if identity is None or identity.kind != KEYCLOAK:
         return f"the inventory has no identity provider of the kind {KEYCLOAK}"
@@ -146,14 +150,14 @@ def _client_id(target: Target, party: str) -> str:
 
 
 def _kept(target: Target, party: str) -> Secret:
-    """Return the secret of a relying party's client as it came from Vault."""
+    """Return a relying party's client secret as synced from Vault."""
     return credential(target, f"{party}-client")
 
 
 def credential(target: Target, name: str) -> Secret:
-    """Return a credential of the inventory that is kept in the cluster. Raises OSError."""
+    """Return an inventory credential that is stored in a Kubernetes Secret. Raises OSError."""
     known = target.inventory.credentials.get(name)
     credential = known and known.kubernetes_secret
     if credential is None:
-        raise OSError(f"the credential {name} is not kept in the cluster")
+        raise OSError(f"credential {name} is not stored in a Kubernetes Secret")
     return secret(target, credential.namespace, credential.name, credential.key)

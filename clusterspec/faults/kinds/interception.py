@@ -1,4 +1,4 @@
-"""A proxy in the path to the primary DNS server, which cuts zone transfers off."""
+"""A fault kind that truncates zone transfers with a proxy in front of the primary DNS server."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ _HOST = "gateway"
 
 @dataclass(frozen=True, slots=True)
 class ProxyStarted(FaultKind):
-    """A proxy on the gateway intercepts connections to the DNS VIP and forwards only one message of an answer.
+    """Start a gateway proxy for the DNS VIP that forwards only the first message of each response.
 
-    port: its port, at the gateway's address on the tailnet. linger: seconds until it closes a connection that it has
-    cut off.
+    port: the port to listen on, at the gateway's tailnet address.
+    linger: the seconds to wait before closing a truncated connection.
     """
 
     port: int
@@ -40,7 +40,7 @@ class ProxyStarted(FaultKind):
             return
         space = network.NETNS / network.namespace(lab.name, _HOST)
         words = (GATEWAY_TAILNET, str(self.port), saved, str(self.linger))
-        # It outlives this process if that is killed, so it is not its child.
+        # Detach the proxy so that it keeps running if this process is killed.
         subprocess.run(
             [
                 "setsid",
@@ -55,7 +55,7 @@ class ProxyStarted(FaultKind):
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,
             check=True,
-            # The marker by which a sweep of the lab finds the process.
+            # Lab cleanup finds the process by this environment variable.
             env={**os.environ, machine.MARK: lab.name},
         )
 
@@ -69,7 +69,7 @@ class ProxyStarted(FaultKind):
 
 
 def proxies(lab: str) -> list[int]:
-    """Return the running proxies of this lab."""
+    """Return the PIDs of the lab's running proxies."""
     program = str(intercepting_proxy.__file__).encode()
     running: list[int] = []
     for pid in machine.processes(lab):

@@ -1,6 +1,6 @@
-"""Changed, additional or missing objects of the cluster.
+"""Fault kinds that change, add or delete Kubernetes objects.
 
-A change is a JSON merge patch; the memo contains it and the patch that reverses it.
+Each change is a JSON merge patch. The journal stores both the patch and its inverse.
 """
 
 from __future__ import annotations
@@ -32,11 +32,11 @@ _RESTARTED = "clusterspec/restarted-for"
 _RUNS = Timeouts(within=90.0, every=0.5)
 _EVERY = "/*"
 _HELD = f"kustomize.{GROUP}/reconcile"
-"""The annotation by which Flux leaves an object alone."""
+"""The annotation that disables Flux reconciliation for an object."""
 
 
 class OfCluster(FaultKind):
-    """A change of objects, whose places are their paths in the API. Flux, which would revert it, leaves them alone."""
+    """Base class for changes to objects, identified by API path. Stops Flux from reverting the changes."""
 
     __slots__ = ()
 
@@ -45,7 +45,7 @@ class OfCluster(FaultKind):
         return (place,)
 
     def _reconcilers(self, target: Target, place: str) -> Iterable[str]:
-        """Return the paths of those that Flux applies."""
+        """Return the paths of the affected objects that Flux manages."""
         found = {path: get(target, path) or {} for path in self._objects(target, place)}
         return [path for path, one in found.items() if OWNER in part(one, "metadata", "labels")]
 
@@ -58,15 +58,14 @@ class OfCluster(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class ObjectChanged(OfCluster):
-    """An object differs from its declaration.
+    """Patch an object. Paths and the patch may contain placeholders (`faults.words`).
 
-    path: of the object in the API, or of a collection with "/*" behind it, for every object in it that would change.
-    patch: a JSON merge patch (None removes a key) with the elements of `faults.kinds.patches`.
-    on: the host that "{node}" stands for, in the words of `faults.hosts`. Names in braces are replaced in all of these
-    (`faults.words`).
-    rolls: path of a Deployment that is restarted after the change; "" for none.
-    anew: the object is immutable: it is deleted and created again.
-    settles: the injection waits until the changed workload has rolled out.
+    path: the object's API path, or a collection path followed by "/*" for all objects that the patch would change.
+    patch: a JSON merge patch (None removes a key) with the extensions in `faults.kinds.patches`.
+    on: the host selector (`faults.hosts`) for the "{node}" placeholder.
+    rolls: the path of a Deployment to restart after the change; "" for none.
+    anew: delete and recreate the object, because it is immutable.
+    settles: wait until the changed workload has rolled out.
     """
 
     path: str
@@ -134,11 +133,12 @@ class ObjectChanged(OfCluster):
 
 @dataclass(frozen=True, slots=True)
 class ObjectAdded(FaultKind):
-    """An object exists that was not declared.
+    """Create an object. The path, manifest and patch may contain placeholders (`faults.words`).
 
-    collection: its path in the API, without the object's name. then: a merge patch, sent when the workload runs. Names
-    in braces are replaced in all of these (`faults.words`). by: the field manager, "" for that of the suite.
-    new_kind: an earlier part of the fault defines its kind.
+    collection: the API path without the object's name.
+    then: a merge patch to apply once the workload is running.
+    by: the field manager; "" for clusterspec's default.
+    new_kind: an earlier part of the fault creates the object's CRD.
     """
 
     collection: str
@@ -155,7 +155,7 @@ class ObjectAdded(FaultKind):
         return (f"{filled(target, self.collection)}/{quote(self.manifest['metadata']['name'])}",)
 
     def _save(self, target: Target, _place: str) -> None:
-        filled_in(target, self.manifest)  # raises LookupError if the target lacks a name
+        filled_in(target, self.manifest)  # raises LookupError if a placeholder has no value
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         collection = place.rpartition("/")[0] + (f"?fieldManager={self.by}" if self.by else "")
@@ -174,7 +174,7 @@ class ObjectAdded(FaultKind):
         send(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
-        # An object of a new kind ends with its definition.
+        # A custom resource is deleted together with its CRD.
         return self.new_kind or (get(target, place) is None and not self._pods(target, place))
 
     def _pods(self, target: Target, place: str) -> Iterable[Json]:
@@ -189,7 +189,7 @@ class ObjectAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class ExistingObject(OfCluster):
-    """The common part of changes of one existing object. path: in the API, with names in braces (`faults.words`)."""
+    """Base class for changes to one existing object. path: its API path, with placeholders (`faults.words`)."""
 
     path: str
 
@@ -203,10 +203,12 @@ class ExistingObject(OfCluster):
 
 @dataclass(frozen=True, slots=True)
 class ObjectRemoved(ExistingObject):
-    """An object and the one that its controller created from it are deleted, and a Deployment is restarted.
+    """Delete an object and the object generated from it, then restart a Deployment.
 
-    path: of the object in the API, which contains no secret. made: path of the object that its controller creates.
-    rolls: path of the Deployment. Names in braces are replaced in all of them (`faults.words`).
+    All fields are API paths and may contain placeholders (`faults.words`).
+    path: the source object, which must not contain secrets.
+    made: the object that a controller generates from the source.
+    rolls: the Deployment to restart.
     """
 
     made: str
@@ -231,7 +233,7 @@ class ObjectRemoved(ExistingObject):
 
 @dataclass(frozen=True, slots=True)
 class ObjectDeleted(ExistingObject):
-    """An object of Flux is deleted. An earlier part of the fault has suspended its Kustomization."""
+    """Delete a Flux-managed object. An earlier part of the fault must suspend its Kustomization."""
 
     def _save(self, target: Target, place: str) -> Json:
         return original(get(target, place) or {})
@@ -240,7 +242,7 @@ class ObjectDeleted(ExistingObject):
         send(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
     def _revert(self, target: Target, place: str, saved: Json) -> None:
-        # With another manager it would count as made by hand.
+        # With any other field manager, the object would be reported as manually created.
         send(
             target,
             "POST",
@@ -254,21 +256,21 @@ class ObjectDeleted(ExistingObject):
 
 
 def scaled_down(service: str) -> ObjectChanged:
-    """The Deployment of an inventory's service has no pod."""
+    """Return a fault kind that scales an inventory service's Deployment to zero."""
     return ObjectChanged(workload(service), {"spec": {"replicas": 0}})
 
 
 def environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
-    """A Deployment's containers run with other environment variables. References to Secrets remain."""
+    """Return a fault kind that sets environment variables in a Deployment. Secret references are kept."""
     wanted = Also(tuple({"name": name, "value": value} for name, value in variables.items()))
     return ObjectChanged(path, {"spec": {"template": {"spec": {"containers": {EACH: {"env": wanted}}}}}})
 
 
 @dataclass(frozen=True, slots=True)
 class DeletionRequested(FaultKind):
-    """An object that is in use is deleted: it remains, with a deletion timestamp, until its user ends.
+    """Delete an object that is in use, so that it stays Terminating until it is released.
 
-    path: in the API, with names in braces (`faults.words`). Another part of the fault has created it.
+    path: the API path, with placeholders (`faults.words`), of an object that another part of the fault created.
     """
 
     path: str
@@ -296,7 +298,7 @@ def unstarted(name: str, container: Json, replicas: int = 0) -> Json:
 
 
 def settled(found: Mapping[str, Any]) -> bool:
-    """Return whether an object is not a workload, or a workload with every pod ready, or a HelmRelease that is done."""
+    """Return whether a workload has rolled out or a HelmRelease is reconciled. True for other objects."""
     status, spec = found.get("status", {}), found.get("spec", {})
     if "desiredNumberScheduled" in status:
         return RolloutStatus("DaemonSet", dict(found)).is_complete
@@ -307,7 +309,7 @@ def settled(found: Mapping[str, Any]) -> bool:
 
 
 def is_settled(target: Target, path: str) -> bool:
-    """Return whether an object exists and is ``settled``."""
+    """Return whether an object exists and has no pending rollout."""
     found = get(target, path)
     return found is not None and settled(found)
 
@@ -318,7 +320,10 @@ def get(target: Target, path: str) -> Json | None:
 
 
 def send(target: Target, method: str, path: str, body: Json | None, *, fine: tuple[int, ...] = ()) -> None:
-    """Send a change. Raises CannotObserve without an answer, OSError for a refusal."""
+    """Send a write request. Raises CannotObserve if the API is unreachable, OSError if it rejects the request.
+
+    fine: HTTP error statuses to ignore.
+    """
     kind = _MERGE if method == "PATCH" else "application/json"
     reply = reach.api(target).request(
         method, path, what=path, body=body, kind=kind if body is not None else ""
@@ -338,7 +343,7 @@ def original(found: Json) -> Json:
 
 
 def restart(target: Target, path: str, why: str | None) -> None:
-    """Restart a Deployment by an annotation of its pod template; None removes the annotation."""
+    """Restart a Deployment by annotating its pod template; None removes the annotation."""
     marked = {"spec": {"template": {"metadata": {"annotations": {_RESTARTED: why}}}}}
     send(target, "PATCH", path, marked)
 
@@ -349,9 +354,9 @@ def secret_path(namespace: str, name: str) -> str:
 
 
 def beside(service: str, collection: str) -> str:
-    """Return the path of a collection in the namespace of an inventory's service, with names in braces.
+    """Return the API path, with placeholders, of a collection in an inventory service's namespace.
 
-    collection: with its API group: "apps/v1 deployments", "v1 secrets".
+    collection: the API version and resource, such as "apps/v1 deployments" or "v1 secrets".
     """
     group, _, name = collection.partition(" ")
     root = f"/apis/{group}" if "/" in group else f"/api/{group}"
@@ -359,7 +364,7 @@ def beside(service: str, collection: str) -> str:
 
 
 def workload(service: str, kind: str = "deployments") -> str:
-    """Return the path of the workload of an inventory's service, with names in braces."""
+    """Return the API path, with placeholders, of an inventory service's workload."""
     return f"{beside(service, f'apps/v1 {kind}')}/{{services.{service}.workload}}"
 
 

@@ -1,4 +1,4 @@
-"""Faults of Prometheus and Alertmanager, and the symptoms of faults as these two see them."""
+"""Fault kinds for Prometheus and Alertmanager, and symptoms that are detected through monitoring."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ _AUTHOR = "clusterspec"
 
 @dataclass(frozen=True, slots=True)
 class Reconfigured(ObjectChanged):
-    """A ConfigMap is changed under a program that reloads it. The pods of `rolls` are not restarted."""
+    """Change a ConfigMap that a program reloads at runtime. The pods of `rolls` are not restarted."""
 
     def _roll(self, target: Target, why: str | None) -> None:
-        """The kubelet updates a pod's volumes at once when the pod changes, and else within minutes."""
+        """Annotate the pods, so that the kubelet refreshes their volumes now rather than within minutes."""
         workload = get(target, filled(target, self.rolls)) or {}
         pods = f"/api/v1/namespaces/{workload['metadata']['namespace']}/pods"
         selector = ",".join(map("=".join, part(workload, "spec", "selector", "matchLabels").items()))
@@ -44,7 +44,7 @@ class Reconfigured(ObjectChanged):
 
 @dataclass(frozen=True, slots=True)
 class Silenced(FaultKind):
-    """Alertmanager has a silence of so many days. matchers: regular expressions, by label."""
+    """Create an Alertmanager silence that lasts ``days``. matchers: a regular expression for each label."""
 
     matchers: Mapping[str, str]
     days: int
@@ -93,7 +93,7 @@ def alertmanager(target: Target) -> Server:
 
 
 def fires(alert: str) -> Gate[Target]:
-    """The symptom that an alert fires. A fault that waits for it proves the alert's rule."""
+    """Return a gate that detects a firing alert. Waiting for the gate also tests the alerting rule."""
 
     def observe(target: Target) -> bool:
         try:
@@ -105,16 +105,16 @@ def fires(alert: str) -> Gate[Target]:
 
 
 def found(reason: str, look: Callable[[Target], Iterable[Finding]]) -> Gate[Target]:
-    """The symptom that a look has a finding with this reason."""
+    """Return a gate that opens when a check reports a finding with the given reason."""
     return Gate(
         lambda target: servers.findings(lambda: look(target)),
-        f"there is a finding {reason}",
+        f"a {reason} finding is reported",
         lambda findings: any(reason in (one.reason, *former_reasons(one.reason)) for one in findings),
     )
 
 
 def published(namespace: str, name: str) -> Gate[Target]:
-    """The symptom that the node port of a Service accepts connections at the first node."""
+    """Return a gate that opens when a Service's NodePort accepts connections on the first node."""
 
     def observe(target: Target) -> object:
         service = get(target, filled(target, f"/api/v1/namespaces/{namespace}/services/{name}")) or {}
@@ -126,7 +126,7 @@ def published(namespace: str, name: str) -> Gate[Target]:
 
 
 def call(target: Target, method: str, path: str, body: object = None) -> Any:
-    """Send a request to Alertmanager, and return its JSON. Raises CannotObserve, and OSError for a refusal."""
+    """Send a request to Alertmanager and return the JSON. Raises CannotObserve, or OSError if it is rejected."""
     try:
         server = alertmanager(target)
     except Failed as failed:

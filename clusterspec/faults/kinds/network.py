@@ -1,6 +1,6 @@
-"""Changed addresses, routes, firewall rules and settings in the network namespace of a lab's host.
+"""A fault kind that changes addresses, routes, firewall rules and sysctls in a lab host's network namespace.
 
-A power cut removes the namespace and so the fault; reverting then has nothing to do.
+Powering off the host removes the namespace and the fault, which leaves nothing to revert.
 """
 
 from __future__ import annotations
@@ -22,19 +22,20 @@ _PRIORITY = "99"
 
 @dataclass(frozen=True, slots=True)
 class NetworkChanged(Change):
-    """One setting of a host's network differs.
+    """Change one network setting on a host.
 
-    on: which hosts, in the words of `faults.hosts`. what: the type of the setting and its arguments; names in braces
-    are replaced (`faults.words`). value: the new value:
+    on: a host selector (`faults.hosts`).
+    what: the type of setting and its arguments, with placeholders (`faults.words`).
+    value: the new value, which depends on the type:
 
-    "address ADDRESS/PREFIX dev CARD": True, an interface has this additional address.
+    "address ADDRESS/PREFIX dev INTERFACE": True, an interface has this additional address.
     "unreachable NETWORK": True, the host has no route to it. This is a routing rule, because a routing daemon would
         restore a deleted route at once.
     "direct ADDRESS": True, a routing rule keeps it in the main table, before Tailscale's.
     "iptables TABLE CHAIN …": True, this rule exists, as arguments of iptables.
     "route NETWORK": None, the route is deleted; or its next hop, "via ADDRESS".
-    "mtu CARD": an int, in bytes.
-    "sysctl KEY": a text. The setting may have had this value before.
+    "mtu INTERFACE": an int, in bytes.
+    "sysctl KEY": a string, which may equal the current value.
     """
 
     on: str
@@ -43,11 +44,11 @@ class NetworkChanged(Change):
 
     @property
     def places(self) -> frozenset[str]:
-        """A route, on any host: it is one of the paths into the cluster."""
+        """The changed route, if any. Changes on different hosts conflict too, since they affect the same path."""
         return frozenset({self.what}) if self.what.startswith("route ") else frozenset()
 
     def _where(self, target: Target) -> Iterable[str]:
-        # Names from the API are replaced here, once: reverting must not need the API.
+        # Expand placeholders once, here, so that reverting works without the Kubernetes API.
         what = filled(target, self.what)
         return [f"{host} {what}" for host in hosts.select(target, self.on)]
 
@@ -96,7 +97,7 @@ class NetworkChanged(Change):
 
 
 def _way(route: dict[str, Any]) -> str:
-    """Return a route as arguments that create it again."""
+    """Return the `ip route` arguments that recreate a route."""
     limits = [str(word) for each in route.get("metrics", []) for pair in each.items() for word in pair]
     return " ".join(["via", route["gateway"], "dev", route["dev"], *limits])
 

@@ -13,12 +13,12 @@ from clusterspec.provisioning.target import Target
 Json = dict[str, Any]
 Pairs = tuple[tuple[str, str], ...]
 EACH = "*"
-"""In a patch, in place of a key: every element of a list."""
+"""A patch key that applies its value to every element of a list."""
 
 
 @dataclass(frozen=True, slots=True)
 class TextReplaced:
-    """In a patch: a text, or each text of a list, with all matches replaced; without a match it remains.
+    """A patch value that replaces all matches in a string, or in each string of a list. No match is not an error.
 
     pairs: (regular expression, replacement).
     """
@@ -28,18 +28,18 @@ class TextReplaced:
 
 @dataclass(frozen=True, slots=True)
 class Also:
-    """In a patch: additional elements of a list; one with a "name" replaces the existing one of that name."""
+    """A patch value that appends list elements. An element with a "name" replaces any element of that name."""
 
     elements: tuple[Any, ...]
 
 
 def resolved(target: Target, found: Any, patch: Any) -> Any:
-    """Return the JSON merge patch for the object ``found`` from a patch with `EACH`, `TextReplaced` and `Also`.
+    """Resolve `EACH`, `TextReplaced` and `Also` against an object, and return a plain JSON merge patch.
 
-    Names in braces are replaced in all of its texts (`faults.words`).
+    Placeholders are expanded in all strings (`faults.words`).
 
     Raises:
-        LookupError: the patch contains `EACH` where the object has no list, or the inventory lacks a name.
+        LookupError: the patch contains `EACH` where the object has no list, or a placeholder has no value.
 
     """
     if isinstance(patch, TextReplaced):
@@ -52,7 +52,7 @@ def resolved(target: Target, found: Any, patch: Any) -> Any:
         return filled_in(target, patch)
     if EACH in patch:
         if not isinstance(found, list):
-            raise LookupError(f"there is no list in which to change {sorted(patch[EACH])}")
+            raise LookupError(f"there is no list in which to change {', '.join(sorted(patch[EACH]))}")
         elements = cast("list[Json]", found)
         return [merged(each, resolved(target, each, patch[EACH])) for each in elements]
     held: Mapping[str, Any] = found if _is_object(found) else {}
@@ -60,7 +60,7 @@ def resolved(target: Target, found: Any, patch: Any) -> Any:
 
 
 def inverse(found: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
-    """Return the merge patch that reverses ``patch`` on the object that was ``found`` before it."""
+    """Return the merge patch that undoes ``patch``, given the unpatched object."""
     undo: Json = {}
     for key, wanted in patch.items():
         had = found.get(key)

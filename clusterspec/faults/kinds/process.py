@@ -1,4 +1,4 @@
-"""Stopped, paused or unexpected programs of a node; machines without power."""
+"""Fault kinds that stop, pause or add services on a node, or power off machines."""
 
 from __future__ import annotations
 
@@ -18,12 +18,16 @@ from clusterspec.provisioning.target import Power, Processes, Target
 
 @dataclass(frozen=True, slots=True)
 class ProgramInterrupted(FaultKind):
-    """A program of a machine does not work, or has crashed.
+    """Stop, pause or crash a service on a machine.
 
-    program: its name; names in braces are replaced (`faults.words`). on: which hosts, in the words of `faults.hosts`.
-    by: "stop", it is terminated and stays down; "kill", likewise without time to terminate, which takes an API server a
-    minute; "pause", its sockets stay open and nothing answers; "crash", it was killed once, and its supervisor has
-    restarted it: only the record of the crash remains.
+    program: the service name, with placeholders (`faults.words`).
+    on: a host selector (`faults.hosts`).
+    by: the type of interruption, one of:
+
+    * "stop": terminate the service and keep it down.
+    * "kill": like "stop", but skip the graceful shutdown, which takes an API server a minute.
+    * "pause": freeze the service; its sockets stay open but do not respond.
+    * "crash": kill the service once and let the supervisor restart it, which leaves only a crash record.
     """
 
     program: str
@@ -60,13 +64,13 @@ class ProgramInterrupted(FaultKind):
             _hold(target).start(place, saved)
 
     def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
-        # Without access to the programs, the command to start them counts.
+        # Outside a lab the service state cannot be read, so a successful start command is enough.
         return reach.lab_of(target) is None or reach.runs(target, place, saved)
 
 
 @dataclass(frozen=True, slots=True)
 class ProgramAdded(FaultKind):
-    """An unexpected program runs on a lab's machine. script: for /bin/sh on the machine."""
+    """Run an additional service on a lab machine. script: the service's /bin/sh script."""
 
     program: str
     on: str
@@ -80,12 +84,12 @@ class ProgramAdded(FaultKind):
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         definition, live, hidden = self._folders(target, place)
-        # The definition first, so that a boot does not start the program again.
+        # Remove the definition first, so that a boot does not start the program again.
         shutil.rmtree(definition, ignore_errors=True)
         if live.exists():
-            # A supervisor writes into its folder until it ends, so the folder is hidden first and removed last.
+            # A supervisor writes into its folder until it exits, so the folder is hidden first and removed last.
             live.rename(hidden)
-            # -n ends the supervisors of removed folders, -a scans for changes.
+            # -n stops the supervisors of removed folders, -a scans for changes.
             subprocess.run(["s6-svscanctl", "-a", "-n", str(live.parent)], check=True, capture_output=True)
         if hidden.exists():
             shutil.rmtree(hidden)
@@ -101,15 +105,15 @@ class ProgramAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class PoweredOff(Change):
-    """These machines are off; those that were off before stay off.
+    """Power off machines. Machines that were already off stay off after the revert.
 
-    on: which hosts, in the words of `faults.hosts`.
+    on: a host selector (`faults.hosts`).
     """
 
     on: str
 
     def _why_not(self, target: Target) -> str | None:
-        return None if reach.power(target) else "the machines of this target cannot be switched"
+        return None if reach.power(target) else "the machines of this target cannot be switched on or off"
 
     def _where(self, target: Target) -> Iterable[str]:
         return [name for name in hosts.select(target, self.on) if self._read(target, name)]

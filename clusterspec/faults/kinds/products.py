@@ -1,4 +1,4 @@
-"""Something is added inside Vault, the identity provider or Gitea, by its API."""
+"""Fault kinds that add resources to Vault, the identity provider or Gitea through their APIs."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ from clusterspec.provisioning.secret import Secret
 from clusterspec.provisioning.target import Target
 
 NAME = "left-behind"
-"""The name of what these faults add."""
+"""The name of every resource that these faults create."""
 _KEYS = "org.keycloak.keys.KeyProvider"
 
 
 @dataclass(frozen=True, slots=True)
 class AddedToVault(FaultKind):
-    """Vault has a role or a policy more. path: below /v1/."""
+    """Add a role or a policy to Vault. path: the API path relative to /v1/."""
 
     path: str
     body: Mapping[str, Any]
@@ -49,7 +49,7 @@ class AddedToVault(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class VaultPolicyExtended(Change):
-    """A policy of Vault has a rule more."""
+    """Append a rule to a Vault policy."""
 
     name: str
     rule: str
@@ -69,7 +69,7 @@ class VaultPolicyExtended(Change):
 
 @dataclass(frozen=True, slots=True)
 class TokenStored(FaultKind):
-    """A Secret holds a token of Vault that has no rights. secrets: their collection in the API."""
+    """Store a Vault token without permissions in a Secret. secrets: the API path of the Secret collection."""
 
     secrets: str
     ttl: str
@@ -103,7 +103,7 @@ class TokenStored(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class ProviderKeyAdded(FaultKind):
-    """The realm has a key for an algorithm that no client uses, whose certificate ends in so many days."""
+    """Add a realm key whose certificate expires in ``days``. No client uses the key's algorithm."""
 
     days: int
 
@@ -135,7 +135,10 @@ class ProviderKeyAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class AddedToGitea(FaultKind):
-    """Gitea has an object more. collection, path: below /api/v1; ADMINISTRATOR is that account's name."""
+    """Create a resource in Gitea.
+
+    collection, path: API paths relative to /api/v1, where ADMINISTRATOR stands for the admin's username.
+    """
 
     collection: str
     body: Mapping[str, Any]
@@ -151,7 +154,7 @@ class AddedToGitea(FaultKind):
         reply = http.request(
             target.vantages["internet"], method, url, verify=verify, headers=headers, body=data, timeout=30
         )
-        # Gitea's own 404 is JSON.
+        # A 404 from Gitea has a JSON body, unlike a 404 from a proxy.
         if isinstance(reply, NetworkFailure) or (
             reply.status >= HTTPStatus.BAD_REQUEST and not (reply.status == NOT_FOUND and parsed(reply.body))
         ):

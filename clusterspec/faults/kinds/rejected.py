@@ -1,4 +1,4 @@
-"""Pods that a kubelet has rejected during a fault. Kubernetes keeps them, and they would be a finding for an hour."""
+"""Clean up pods that a kubelet rejected during a fault, which would otherwise be reported for an hour."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from clusterspec.provisioning.target import Target
 
 @dataclass(frozen=True)
 class SysctlRefused(FileChanged):
-    """A kubelet's file forbids a sysctl. The pods that it has rejected are removed with the fault."""
+    """Forbid a sysctl in the kubelet configuration, and delete the rejected pods on revert."""
 
     def _revert(self, target: Target, host: str, program: str) -> None:
         super()._revert(target, host, program)

@@ -1,4 +1,4 @@
-"""Small objects that faults add, in the namespace of external-dns, where no scenario counts pods."""
+"""Sample objects for faults. They are created in the external-dns namespace, where no scenario counts pods."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ WAITS: dict[str, Any] = {
 def added(
     version: str, kind: str, name: str, *, namespaced: bool = True, **more: Any
 ) -> kubernetes.ObjectAdded:
-    """Return an object of any kind. more: its keys beside the metadata."""
+    """Return a fault kind that adds an object. Extra keyword arguments become top-level manifest fields."""
     plural = f"{kind.lower()}{'es' if kind.endswith('s') else 's'}"
     whole = f"/api{'s' * ('/' in version)}/{version}/{plural}"
     collection = kubernetes.beside("external-dns", f"{version} {plural}") if namespaced else whole
@@ -30,7 +30,7 @@ def added(
 
 
 def custom_resource(version: str, kind: str, name: str, **more: Any) -> tuple[kubernetes.ObjectAdded, ...]:
-    """Return the definition of a kind whose controller the lab does not run, and an object of it."""
+    """Return fault kinds that add a CRD and a custom resource whose controller the lab does not run."""
     group, _, number = version.partition("/")
     plural = f"{kind.lower()}s"
     anything = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
@@ -51,7 +51,7 @@ def custom_resource(version: str, kind: str, name: str, **more: Any) -> tuple[ku
 
 
 def rare_job(name: str, container: dict[str, Any], **pod: Any) -> kubernetes.ObjectAdded:
-    """Return a CronJob for the 29th of February."""
+    """Return a fault kind that adds a CronJob scheduled only for 29 February."""
     spec = {"restartPolicy": "Never", "containers": [{**WAITS, **container}], **pod}
     return added(
         "batch/v1",
@@ -62,7 +62,7 @@ def rare_job(name: str, container: dict[str, Any], **pod: Any) -> kubernetes.Obj
 
 
 def deployment(name: str, replicas: int, **pod: Any) -> kubernetes.ObjectAdded:
-    """Return a Deployment whose pods wait."""
+    """Return a fault kind that adds a Deployment with idle pods."""
     labels = {"app": name}
     template = {
         "metadata": {"labels": labels},
@@ -77,7 +77,7 @@ def deployment(name: str, replicas: int, **pod: Any) -> kubernetes.ObjectAdded:
 
 
 def binding(kind: str, name: str, role: str, subject: dict[str, str]) -> kubernetes.ObjectAdded:
-    """Return a RoleBinding or ClusterRoleBinding of a ClusterRole."""
+    """Return a fault kind that adds a RoleBinding or ClusterRoleBinding for a ClusterRole."""
     reference = {"apiGroup": _RBAC, "kind": "ClusterRole", "name": role}
     return added(
         f"{_RBAC}/v1", kind, name, namespaced=kind == "RoleBinding", roleRef=reference, subjects=[subject]

@@ -1,6 +1,6 @@
-"""Faults of secrets: a sealed Vault, a changed value of a Secret, another sealing key.
+"""Fault kinds that seal Vault, overwrite a Secret value, or add a sealing key.
 
-The memo contains paths, never values.
+The journal stores only API paths, never secret values.
 """
 
 from __future__ import annotations
@@ -42,21 +42,21 @@ _ACTIVE = "sealedsecrets.bitnami.com/sealed-secrets-key"
 _ASIDE = "-set-aside"
 _BEFORE = ".before-fault"
 YOUNGER = "sealed-secrets-key-younger"
-"""The Secret with the additional key pair, and the annotation for the restart of the controller."""
+"""The name of the Secret with the added key pair; also the value of the controller's restart annotation."""
 
 
 @dataclass(frozen=True, slots=True)
 class VaultSealed(FaultKind):
-    """So many of Vault's servers are sealed, each while it is active. A restarted server unseals itself.
+    """Seal ``number`` Vault servers, each while it is the active one. A restarted server unseals itself.
 
-    With two of three sealed, the third has no quorum, and there is no active server. External Secrets retries after
-    growing pauses of up to minutes, so it is prompted when Vault answers again.
+    With two of three servers sealed, the third has no quorum and no server is active. External Secrets backs off for
+    up to several minutes, so the revert forces a sync once Vault has recovered.
     """
 
     number: int
 
     def _save(self, target: Target, _place: str) -> Json:
-        # Any of them may be active after the restart.
+        # Save all servers, because any of them may be active after the restart.
         return _vault_pods(target)
 
     def _inject(self, target: Target, _place: str, saved: Json) -> None:
@@ -82,10 +82,12 @@ class VaultSealed(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class SecretOverwritten(ExistingObject):
-    """A value of a Secret is replaced. The original is kept in the same Secret, under another key.
+    """Replace a value in a Secret, and keep the original under another key of the same Secret.
 
-    A controller that would restore the value must be suspended. path: of the Secret in the API; names in braces are
-    replaced (`faults.words`). key: of the value; "" for the first. by: returns the new value; None removes the key.
+    Any controller that would restore the value must be suspended.
+    path: the Secret's API path, with placeholders (`faults.words`).
+    key: the data key; "" for the first key.
+    by: a function that returns the new value, or None to remove the key.
     """
 
     key: str = ""
@@ -109,7 +111,7 @@ class SecretOverwritten(ExistingObject):
 
 @dataclass(frozen=True, slots=True)
 class UnsealKeyOverwritten(SecretOverwritten):
-    """Vault's unseal key is replaced. Servers that have restarted without it are recovered like sealed ones."""
+    """Replace Vault's unseal key. On revert, recover any server that restarted without the key."""
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         super(UnsealKeyOverwritten, self)._revert(target, place, None)
@@ -122,9 +124,9 @@ class UnsealKeyOverwritten(SecretOverwritten):
 
 @dataclass(frozen=True, slots=True)
 class SealingKeyAdded(FaultKind):
-    """The sealed-secrets controller has a generated key pair, in addition to its own ones or instead of them.
+    """Give the sealed-secrets controller a newly generated key pair.
 
-    instead: its own ones are renamed, in the same namespace, so that the controller does not read them.
+    instead: also hide the existing key pairs from the controller by renaming their Secrets.
     """
 
     instead: bool
@@ -162,7 +164,7 @@ class SealingKeyAdded(FaultKind):
 
 
 def _kept(data: Mapping[str, str]) -> list[str]:
-    """Return the keys of original values."""
+    """Return the data keys that hold backups of original values."""
     return [key for key in data if key.endswith(_BEFORE)]
 
 
@@ -189,7 +191,7 @@ def _make(target: Target, path: str, data: Mapping[str, str], *, active: bool) -
 
 
 def _vault_pods(target: Target) -> dict[str, str]:
-    """Return the paths of Vault's servers, by name."""
+    """Return the API paths of the Vault pods, by pod name."""
     pods = filled(target, "/api/v1/namespaces/{services.vault.namespace}/pods")
     vault = target.inventory.vault
     names = [f"{vault.workload}-{number}" for number in range(vault.servers)]
@@ -197,7 +199,7 @@ def _vault_pods(target: Target) -> dict[str, str]:
 
 
 def _recover_vault(target: Target, pods: Mapping[str, str]) -> None:
-    """Restart the servers that are not ready, then have the ExternalSecrets synced."""
+    """Restart the servers that are not ready, then sync the ExternalSecrets."""
     for path in pods.values():
         if not _is_ready(get(target, path)):
             send(target, "DELETE", path, None, fine=(NOT_FOUND,))
@@ -207,7 +209,7 @@ def _recover_vault(target: Target, pods: Mapping[str, str]) -> None:
         expected="all of Vault's servers are ready",
         timeouts=_UNSEALS,
     )
-    # An ExternalSecret that is prompted before its store is Ready fails again, and pauses for longer.
+    # Retry: an ExternalSecret that syncs before its store is Ready fails again and backs off for longer.
     eventually(
         lambda: prompt_unsynced(target),
         lambda left: not left,
@@ -221,7 +223,7 @@ def _is_vault_recovered(target: Target, pods: Mapping[str, str]) -> bool:
 
 
 def prompt_unsynced(target: Target) -> list[str]:
-    """Make External Secrets reconcile what is not synced; return those paths."""
+    """Trigger reconciliation of unready stores and ExternalSecrets, and return their API paths."""
     paths, now = _unsynced(target), datetime.now(tz=UTC).isoformat()
     for path in paths:
         send(target, "PATCH", path, {"metadata": {"annotations": {_PROMPTED: now}}}, fine=(NOT_FOUND,))
@@ -231,7 +233,7 @@ def prompt_unsynced(target: Target) -> list[str]:
 def _unsynced(target: Target) -> list[str]:
     """Return the paths of the stores that are not Ready, then of the ExternalSecrets that could not read them.
 
-    Those with generators only are left out: each refresh would generate another value.
+    Generator-only ExternalSecrets are excluded, because each refresh would generate another value.
     """
     api = reach.api(target)
     base = f"/apis/{external_secrets.version(api)}"
@@ -263,7 +265,7 @@ def _leads(server: vault_api.Vault) -> bool:
 
 
 def pair() -> dict[str, str]:
-    """Return a sealing key pair as the data of a Secret; a short one, which is generated quickly."""
+    """Generate a sealing key pair as Secret data. The key is short so that generation is fast."""
     key, now = generate_private_key(public_exponent=65537, key_size=2048), datetime.now(tz=UTC)
     name = "clusterspec sealing key"
     certificate, private = signed(key, name, by=name, begins=now, ends=now + timedelta(days=365))

@@ -1,6 +1,7 @@
-"""Changes of a tailnet. Those by the VPS' client, the control server's API or its service need no lab.
+"""Fault kinds that change a tailnet.
 
-Besides the words of `faults.hosts`, hosts are `SERVING`, `STANDBY` (the last of the others) and `STANDBYS`.
+Kinds that use only the VPS client or the control server's API or service also work outside a lab. In addition to the
+selectors in `faults.hosts`, hosts can be `SERVING`, `STANDBYS` or `STANDBY` (the last standby router).
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ _FLAGS = {"RouteAll": "--accept-routes", "AdvertiseRoutes": "--advertise-routes"
 
 @contextlib.contextmanager
 def surveyed(target: Target) -> Generator[Survey]:
-    """Provide the target's tailnet."""
+    """Yield a `Survey` for querying the target's tailnet."""
     with contextlib.ExitStack() as stack:
         yield tailnet.survey(
             target.inventory,
@@ -53,7 +54,7 @@ def surveyed(target: Target) -> Generator[Survey]:
 
 
 def found_by(check: Callable[[Survey], Findings], reason: str) -> Gate[Target]:
-    """Return the symptom that a check has a finding with this reason."""
+    """Return a gate that opens when a tailnet check reports a finding with the given reason."""
 
     def reasons(target: Target) -> list[str]:
         with surveyed(target) as survey:
@@ -66,7 +67,7 @@ def _members(target: Target) -> tuple[Member, ...]:
     with surveyed(target) as survey:
         found = survey.control.members()
     if isinstance(found, NetworkFailure):
-        raise OSError(f"the control server does not answer: {found}")
+        raise OSError(f"the control server does not respond: {found}")
     return found
 
 
@@ -80,7 +81,7 @@ def _member(target: Target, name: str) -> Member:
 
 @dataclass(frozen=True, slots=True)
 class _InTailnet(FaultKind):
-    """A fault of the hosts `on`; by default it needs the lab's variant."""
+    """Base class for faults on the tailnet hosts selected by `on`. Requires the tailnet lab by default."""
 
     on: str
 
@@ -92,7 +93,7 @@ class _InTailnet(FaultKind):
             return hosts.select(target, self.on)
         with surveyed(target) as survey:
             peer = None
-            # After the restart of the control server by which an earlier fault ends, the VPS may have none yet.
+            # Reverting an earlier fault may have restarted the control server, so the VPS may have no router yet.
             with contextlib.suppress(NeverHappened):
                 peer = eventually(
                     lambda: survey.vps.status().router(survey.plan.route),
@@ -108,7 +109,7 @@ class _InTailnet(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class PreferenceSet(_InTailnet, Change):
-    """A client has another preference: "RouteAll", a bool, or "AdvertiseRoutes", routes between commas."""
+    """Set a Tailscale client preference: "RouteAll" (a bool) or "AdvertiseRoutes" (comma-separated routes)."""
 
     preference: str
     value: bool | str
@@ -136,13 +137,13 @@ class PreferenceSet(_InTailnet, Change):
 
 @dataclass(frozen=True, slots=True)
 class ApprovalWithdrawn(_InTailnet, Change):
-    """The advertised route of these routers is not approved; their other routes stay so."""
+    """Withdraw approval of the advertised route from the selected routers. Other routes stay approved."""
 
     def _why_not(self, target: Target) -> str | None:
         return lacking(target.inventory, (*_PLAN, f"credentials.{API_KEY}")) or None
 
     def _where(self, target: Target) -> Iterable[str]:
-        """By their ids, which a second node of the same name does not have."""
+        """Return the routers' node IDs, because node names are not unique."""
         names = super(ApprovalWithdrawn, self)._where(target)
         with surveyed(target) as survey:
             current = survey.plan.current(_members(target))
@@ -161,7 +162,7 @@ class ApprovalWithdrawn(_InTailnet, Change):
 
 @dataclass(frozen=True, slots=True)
 class ControlStopped(FaultKind):
-    """The service of the control server on the VPS is stopped."""
+    """Stop the control server on the VPS."""
 
     def _why_not(self, target: Target) -> str | None:
         return lacking(target.inventory, (*_PLAN, "tailnet.service", "vps")) or None
@@ -192,13 +193,13 @@ class ControlStopped(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class KeyEnds(_InTailnet):
-    """The key of a node ends in so many days; with 0, the control server expires it now."""
+    """Make a node key expire in ``days``; 0 expires the key immediately."""
 
     days: int
 
     def _save(self, target: Target, place: str) -> str:
         if (member := _member(target, place)).expires:
-            raise LookupError(f"the key of {place} has an end already")
+            raise LookupError(f"the node key of {place} already has an expiry date")
         return member.id
 
     def _inject(self, target: Target, _place: str, saved: str) -> None:
@@ -219,7 +220,7 @@ class KeyEnds(_InTailnet):
 
 
 def _set_expiry(target: Target, node: str, end: str | None) -> None:
-    """The API of version 0.26 can only expire a key at once."""
+    """Write a key expiry to the Headscale database, because the 0.26 API can only expire keys immediately."""
     file = reach.lab(target).root(control.HOST) / "var/lib/headscale/db.sqlite"
     with contextlib.closing(sqlite3.connect(file)) as database, database:
         database.execute("UPDATE nodes SET expiry = ? WHERE id = ?", (end, node))
@@ -227,7 +228,7 @@ def _set_expiry(target: Target, node: str, end: str | None) -> None:
 
 @dataclass(frozen=True, slots=True)
 class JoinedAgain(_InTailnet):
-    """A machine has lost its state, as in a rebuild, and has joined as a new node."""
+    """Erase a machine's Tailscale state, as a rebuild does, and join it as a new node."""
 
     def _save(self, target: Target, place: str) -> str:
         return _member(target, place).id
@@ -265,9 +266,9 @@ class JoinedAgain(_InTailnet):
 
 @dataclass(frozen=True, slots=True)
 class FullSegmentsInvited(_InTailnet, Change):
-    """Towards the DNS VIP, the host announces the TCP segments of Ethernet, as a container on a bridge does.
+    """Advertise the Ethernet MSS on the route to the DNS VIP, as a container on a bridge network does.
 
-    By itself it announces those of the tunnel, and no sender ever exceeds its MTU.
+    By default the host advertises the tunnel's MSS, so senders never exceed the tunnel MTU.
     """
 
     def _read(self, target: Target, place: str) -> bool:
@@ -287,7 +288,7 @@ class FullSegmentsInvited(_InTailnet, Change):
 
 @dataclass(frozen=True, slots=True)
 class Certificate:
-    """For `files.FileMade`: a certificate for the control server's key that is valid for so long from now."""
+    """A `files.FileMade` callback that reissues the control server's certificate to expire after ``valid``."""
 
     valid: timedelta
 
@@ -299,7 +300,7 @@ class Certificate:
         if not (
             isinstance(key, ec.EllipticCurvePrivateKey) and isinstance(signer, ec.EllipticCurvePrivateKey)
         ):
-            raise OSError(f"{file} is no certificate of the lab")
+            raise OSError(f"{file} is not a lab certificate")
         made = certificates.begun(old.subject, old.issuer, key, self.valid)
         for extension in old.extensions:
             made = made.add_extension(extension.value, extension.critical)
@@ -307,5 +308,5 @@ class Certificate:
 
 
 def another_noise_key(_target: Target, file: Path) -> None:
-    """For `files.FileMade`: write a new key for the protocol between clients and the control server."""
+    """Write a new Noise protocol key for the control server. A callback for `files.FileMade`."""
     file.write_text(f"privkey:{x25519.X25519PrivateKey.generate().private_bytes_raw().hex()}")

@@ -1,4 +1,4 @@
-"""Several faults that only together have one effect."""
+"""Combine several fault kinds into a single fault."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ from clusterspec.provisioning.target import Target
 
 @dataclass(frozen=True, slots=True)
 class Together:
-    """Injects its parts in this order and reverts them in reverse."""
+    """A composite fault kind that injects its parts in order and reverts them in reverse order."""
 
     parts: tuple[Kind, ...]
 
     @property
     def places(self) -> frozenset[str]:
-        """The places of all parts."""
+        """The resources that any of the parts changes."""
         return frozenset[str]().union(*(part.places for part in self.parts))
 
     @property
@@ -27,11 +27,11 @@ class Together:
         return any(part.outlives_rebuild for part in self.parts)
 
     def available(self, target: Target) -> str | None:
-        """Return why the first impossible part cannot be injected, or None."""
+        """Return why the first unavailable part cannot be injected, or None."""
         return next((why for part in self.parts if (why := part.available(target))), None)
 
     def before(self, target: Target) -> SavedState:
-        """Return the memos of the parts."""
+        """Return the saved state of every part."""
         return {"parts": [dict(part.before(target)) for part in self.parts]}
 
     def inject(self, target: Target, memo: SavedState) -> None:

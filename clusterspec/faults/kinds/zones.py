@@ -1,4 +1,4 @@
-"""Changed records, metadata and kinds of the cluster's zone, by PowerDNS' own programs."""
+"""Fault kinds that change a zone's records, metadata or kind with the PowerDNS command-line tools."""
 
 from __future__ import annotations
 
@@ -26,21 +26,25 @@ Json = dict[str, Any]
 NOWHERE = "the inventory has no [dns]"
 _OF_TYPE = re.compile(r"^(\S+)\t(\d+)\tIN\t(\S+)\t(.*)$", re.MULTILINE)
 _SOA = threading.Lock()
-"""Faults are injected side by side. To raise the serial, pdnsutil reads and writes the whole SOA."""
+"""Serializes SOA updates between concurrent faults: pdnsutil rewrites the whole SOA to increase the serial."""
 
 
 @dataclass(frozen=True, slots=True)
 class ZoneChanged(Change):
-    """A property of the cluster's zone on a DNS server differs. Every change raises the serial.
+    """Change a property of the cluster's DNS zone. Record changes also increase the serial.
 
-    what: "NAME TYPE", a set of records on the primary, NAME relative to the zone, "@" for its apex; `KIND`, the kind of
-    the zone on the server ("native", "primary", "secondary": a native one is never transferred); or a key of the zone's
-    metadata on the primary, which grants a permission.
-    values: the new values; none: it is deleted. changes: instead of ``values``, pairs (regular expression, replacement)
-    for each existing value. Names in braces are replaced in all of them (`faults.words`).
-    server: `CLUSTER` or `VPS`, for a kind.
-    restarts: the VPS' program that is restarted after the reverting, to reset its counters.
-    returns: another program restores the original after the reverting, and must do so itself.
+    The property, values and changes may contain placeholders (`faults.words`).
+    what: the property to change, one of:
+
+    * "NAME TYPE": an RRset on the primary. NAME is relative to the zone, or "@" for the apex.
+    * `KIND`: the zone kind, which is "primary", "secondary" or "native" (never transferred).
+    * A zone metadata key on the primary that grants a permission.
+
+    values: the new values; empty to delete the property.
+    changes: instead of ``values``, pairs of regular expression and replacement to apply to the existing values.
+    server: `CLUSTER` or `VPS`; applies to the zone kind.
+    restarts: a service on the VPS to restart after the revert, to reset its counters.
+    returns: the revert writes nothing, because another program must restore the original.
     """
 
     what: str
@@ -114,7 +118,7 @@ class ZoneChanged(Change):
 
 @dataclass(frozen=True, slots=True)
 class SerialReset(ZoneChanged):
-    """The primary's serial is 1, as after the restore of an old database: the secondary ignores its changes."""
+    """Reset the primary's serial to 1, as if an old database were restored. The secondary then ignores changes."""
 
     what: str = "@ SOA"
     changes: tuple[tuple[str, str], ...] = ((r"^(\S+ \S+) \d+", r"\1 1"),)
@@ -135,7 +139,7 @@ class SerialReset(ZoneChanged):
 
 @dataclass(frozen=True, slots=True)
 class RefreshChanged(Change):
-    """The SOA of another zone has this refresh interval, in seconds, on the primary and on the VPS."""
+    """Set the SOA refresh interval of the given zone, on both the primary and the VPS."""
 
     zone: str
     seconds: int
@@ -159,7 +163,7 @@ class RefreshChanged(Change):
 
 
 def _rrset(what: str) -> tuple[str, ...]:
-    """Return the name and the type of a set of records; empty for another property."""
+    """Split "NAME TYPE" into name and type. Return an empty tuple if the property is not an RRset."""
     return tuple(what.split()) if " " in what else ()
 
 
@@ -182,7 +186,7 @@ def _without_serial(soa: str) -> list[str]:
 
 
 def place(target: Target, at: str) -> Vantage:
-    """Return the vantage point of a DNS server's programs: the primary's pod, or the VPS. Raises CannotObserve."""
+    """Return where to run PowerDNS commands: the primary's pod or the VPS. Raises CannotObserve."""
     if at == VPS:
         return target.vantages["vps"]
     inventory, api = target.inventory, reach.api(target)
@@ -191,7 +195,7 @@ def place(target: Target, at: str) -> Vantage:
 
 
 def run(target: Target, at: str, *argv: str) -> str:
-    """Run one of PowerDNS' programs and return its output. Raises OSError with its errors, CannotObserve."""
+    """Run a PowerDNS command and return its output. Raises OSError if it fails, or CannotObserve."""
     where = place(target, at)
     done = where.run(argv)
     if done.returncode != 0:
@@ -221,7 +225,7 @@ def serial(target: Target, which: str) -> int:
 
 
 def _later(target: Target, value: str) -> str:
-    """Return the value of an SOA with a serial after those of the primary and of the VPS."""
+    """Return the SOA value with a serial that is higher than on both the primary and the VPS."""
     words = value.split()
     words[2] = str(max(serial(target, which) for which in ("primary", "VPS")) + 1)
     return " ".join(words)
