@@ -23,8 +23,8 @@ def main(arguments: list[str] | None = None) -> int:
     commands.add_parser(
         "mend", aliases=["revert"], help="revert the faults left behind by a killed run"
     ).set_defaults(handler=faults.revert, done="mended")
-    given = parser.parse_args(arguments)
-    return formerly(given.handler, given)
+    args = parser.parse_args(arguments)
+    return formerly(args.handler, args)
 
 
 if __name__ == "__main__":

@@ -25,16 +25,16 @@ def of(target: Target) -> Context:
         kubeconfig=target.kubeconfig,
         vantages=target.vantages,
         in_pod=partial(vantages.in_pod, target),
-        on_node=_on_node(target),
-        programs=None if lab is None else partial(_programs, lab),
-        administration=None if target.inventory.identity is None else _administration(target),
+        on_node=_make_node_vantage_lookup(target),
+        programs=None if lab is None else partial(_list_node_services, lab),
+        administration=None if target.inventory.identity is None else _make_keycloak_reader(target),
     )
 
 
-def _on_node(target: Target) -> Callable[[str], Vantage]:
+def _make_node_vantage_lookup(target: Target) -> Callable[[str], Vantage]:
     once = Once()
 
-    def place(node: str) -> Vantage:
+    def get_vantage(node: str) -> Vantage:
         probe = target.inventory.probe
         if probe is None:
             raise LookupError("the inventory has no [probe]")
@@ -44,24 +44,26 @@ def _on_node(target: Target) -> Callable[[str], Vantage]:
             raise LookupError(f"no probe pod is ready on {node}")
         return vantages.on_node(target, node, pods[node])
 
-    return place
+    return get_vantage
 
 
-def _programs(lab: Lab) -> Mapping[str, tuple[NodeService, ...]]:
+def _list_node_services(lab: Lab) -> Mapping[str, tuple[NodeService, ...]]:
     return {host.name: tuple(map(_program, supervisor.states(lab.root(host.name)))) for host in lab.machines}
 
 
 def _program(state: supervisor.State) -> NodeService:
-    down = ServiceState.FAILED if state.wanted else ServiceState.STOPPED
+    inactive_state = ServiceState.FAILED if state.wanted else ServiceState.STOPPED
     return NodeService(
         state.name,
-        ServiceState.RUNNING if state.up else down,
+        ServiceState.RUNNING if state.up else inactive_state,
         restarts=state.deaths,
         detail=state.last_exit,
     )
 
 
-def _administration(target: Target) -> Callable[[str], Any]:
+def _make_keycloak_reader(target: Target) -> Callable[[str], Any]:
     # Reuse one Keycloak client, because the client caches its access token.
-    known = cache(partial(keycloak, target))
-    return lambda path: known().ask("GET", path) if path.startswith("/admin/") else known().call("GET", path)
+    get_client = cache(partial(keycloak, target))
+    return lambda path: (
+        get_client().ask("GET", path) if path.startswith("/admin/") else get_client().call("GET", path)
+    )

@@ -24,7 +24,7 @@ _ANY_CHANGE = "risks/*"
 """The scenarios that check every setting and everything that a restart depends on."""
 _ANY_WEBSITE = "networking/websites"
 """The feature that fails on any website outage and reports the root cause."""
-_WATCHING = tuple(
+_MONITORING_FEATURES = tuple(
     f"observability/{feature}" for feature in ("alerts", "grafana", "logs", "metrics", "strangers", "traces")
 )
 _ANY_OBJECT = "platform/health"
@@ -112,16 +112,19 @@ class Fault:
 
     def turns(self, scenario: Name) -> bool:
         """Return whether this scenario must fail."""
-        found = [pattern for pattern in self.must_fail if scenario.matches(pattern)]
-        named = any(scenario.matches(pattern) for pattern in self.may_fail if _is_id(pattern))
-        return any(map(_is_id, found)) or (bool(found) and not named)
+        matching_patterns = [pattern for pattern in self.must_fail if scenario.matches(pattern)]
+        is_exempt = any(scenario.matches(pattern) for pattern in self.may_fail if _is_id(pattern))
+        return any(map(_is_id, matching_patterns)) or (bool(matching_patterns) and not is_exempt)
 
     def must_pass(self, scenario: Name) -> bool:
         """Return whether this scenario must pass."""
-        beside = () if self.harmless else (_ANY_POD, _ANY_PORT, _ANY_CHANGE, _ANY_WEBSITE)
-        watching = _WATCHING if self.watched and not self.harmless else ()
+        general_patterns = () if self.harmless else (_ANY_POD, _ANY_PORT, _ANY_CHANGE, _ANY_WEBSITE)
+        monitoring_patterns = _MONITORING_FEATURES if self.watched and not self.harmless else ()
         return not any(
-            map(scenario.matches, (*self.must_fail, *self.may_fail, *beside, *watching, _ANY_OBJECT))
+            map(
+                scenario.matches,
+                (*self.must_fail, *self.may_fail, *general_patterns, *monitoring_patterns, _ANY_OBJECT),
+            )
         )
 
 

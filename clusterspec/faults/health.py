@@ -13,41 +13,46 @@ from clusterspec.provisioning.target import Target
 def unwell(target: Target) -> tuple[str, ...]:
     """Return one message per health problem. An unreachable target also counts as a problem."""
     try:
-        return (*_apis(target), *_nodes(target), *_workloads(target), *_programs(target))
-    except CannotObserve as unseen:
-        return (str(unseen),)
+        return (
+            *_check_api_servers(target),
+            *_check_nodes(target),
+            *_check_workloads(target),
+            *_check_node_services(target),
+        )
+    except CannotObserve as error:
+        return (str(error),)
 
 
-def _apis(target: Target) -> list[str]:
+def _check_api_servers(target: Target) -> list[str]:
     workstation, vip = target.vantages["workstation"], str(target.inventory.vips.api)
     names = [node.name for node in target.inventory.controlplanes]
-    places = {"its VIP": vip, **{name: hosts.address(target, name) for name in names}}
-    looks = {
-        name: kubernetes.api_health(workstation, target.kubeconfig, where, timeout=3.0)
-        for name, where in places.items()
+    addresses = {"its VIP": vip, **{name: hosts.address(target, name) for name in names}}
+    health_by_server = {
+        name: kubernetes.api_health(workstation, target.kubeconfig, address, timeout=3.0)
+        for name, address in addresses.items()
     }
-    return [f"at {name} {health}" for name, health in looks.items() if not health.answering]
+    return [f"at {name} {health}" for name, health in health_by_server.items() if not health.answering]
 
 
-def _nodes(target: Target) -> list[str]:
-    found = {node.name: node for node in kubernetes.nodes(reach.api(target))}
-    planned = {node.name for node in target.inventory.nodes}
-    missing = [f"the cluster has no node {name}" for name in sorted(planned - found.keys())]
-    more = [f"the inventory has no node {name}" for name in sorted(found.keys() - planned)]
-    return [*missing, *more, *(str(node) for node in found.values() if not node.ready)]
+def _check_nodes(target: Target) -> list[str]:
+    nodes = {node.name: node for node in kubernetes.nodes(reach.api(target))}
+    expected_names = {node.name for node in target.inventory.nodes}
+    missing = [f"the cluster has no node {name}" for name in sorted(expected_names - nodes.keys())]
+    unexpected = [f"the inventory has no node {name}" for name in sorted(nodes.keys() - expected_names)]
+    return [*missing, *unexpected, *(str(node) for node in nodes.values() if not node.ready)]
 
 
-def _workloads(target: Target) -> list[str]:
-    return [str(each) for each in kubernetes.workloads(reach.api(target)) if not each.complete]
+def _check_workloads(target: Target) -> list[str]:
+    return [str(workload) for workload in kubernetes.workloads(reach.api(target)) if not workload.complete]
 
 
-def _programs(target: Target) -> list[str]:
+def _check_node_services(target: Target) -> list[str]:
     lab = reach.lab_of(target)
     if lab is None:
         return []
-    on = {one.host for one in machine.running(lab.name)}
-    off = [f"{host.name} is off" for host in lab.machines if host.name not in on]
-    return off + [
+    running_hosts = {running_machine.host for running_machine in machine.running(lab.name)}
+    power_problems = [f"{host.name} is off" for host in lab.machines if host.name not in running_hosts]
+    return power_problems + [
         f"{state.name} on {host.name} is down"
         for host in lab.machines
         for state in supervisor.states(lab.root(host.name))

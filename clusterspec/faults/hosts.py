@@ -10,7 +10,7 @@ OUTSIDE = ("gateway", "vps", "internet", "parent", "workstation")
 """The hosts of a lab outside the cluster."""
 
 
-def select(target: Target, which: str) -> tuple[str, ...]:
+def select(target: Target, selector: str) -> tuple[str, ...]:
     """Return the names of the hosts that match a selector.
 
     Raises:
@@ -19,10 +19,10 @@ def select(target: Target, which: str) -> tuple[str, ...]:
     """
     control_plane = tuple(node.name for node in target.inventory.controlplanes)
     workers = tuple(node.name for node in target.inventory.workers)
-    if which in OUTSIDE:
-        return (which,)
+    if selector in OUTSIDE:
+        return (selector,)
     groups = {"control-plane node": control_plane, "worker": workers, "node": (*control_plane, *workers)}
-    ordinal, _, role = which.partition(" ")
+    ordinal, _, role = selector.partition(" ")
     group = groups.get(role, ())
     if ordinal == "every" and group:
         return group
@@ -30,14 +30,14 @@ def select(target: Target, which: str) -> tuple[str, ...]:
         return (group[-1],)
     if ordinal in _ORDINALS and _ORDINALS.index(ordinal) < len(group):
         return (group[_ORDINALS.index(ordinal)],)
-    raise LookupError(f"{target.name} has no host {which!r}")
+    raise LookupError(f"{target.name} has no host {selector!r}")
 
 
-def one(target: Target, which: str) -> str:
+def one(target: Target, selector: str) -> str:
     """Return the name of the single host that matches a selector. Raises LookupError otherwise."""
-    names = select(target, which)
+    names = select(target, selector)
     if len(names) != 1:
-        raise LookupError(f"{which!r} means {len(names)} hosts, not one")
+        raise LookupError(f"{selector!r} means {len(names)} hosts, not one")
     return names[0]
 
 

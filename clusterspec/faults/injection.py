@@ -27,7 +27,7 @@ SHOWS = Timeouts(within=90.0)
 """How long the symptom of a fault may take to appear."""
 REVERTS = Timeouts(within=180.0, hold=1.0)
 """How long reverting a fault may take."""
-_BESIDE, _ONCE = Timeouts(within=30.0, every=1.0), Timeouts(within=0.0)
+_CONCURRENT_RETRY, _NO_RETRY = Timeouts(within=30.0, every=1.0), Timeouts(within=0.0)
 """Concurrent injection needs retries: one fault may restart the kubelet or proxy that another fault uses."""
 T = TypeVar("T")
 
@@ -59,7 +59,7 @@ def journal_of(target: Target) -> Path:
 
 @contextlib.contextmanager
 def injected(
-    fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT, again: Timeouts = _ONCE
+    fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT, again: Timeouts = _NO_RETRY
 ) -> Generator[Injected]:
     """Inject a fault for the duration of the block. The caller checks the target's health before and after.
 
@@ -71,19 +71,19 @@ def injected(
         NeverObserved: the fault could not be reverted because the target was unreachable.
 
     """
-    memo = _step(lambda: _before(fault, target), f"{fault.slug} cannot be injected", again)
+    memo = _retry_step(lambda: _prepare_injection(fault, target), f"{fault.slug} cannot be injected", again)
     with contextlib.ExitStack() as stack:
         try:
             entry = stack.enter_context(journals.entry(journal, fault.slug, memo, target.identity))
         except FileExistsError as error:
             raise CannotInject(f"{fault.slug} is already injected: see {error.filename2}") from error
         try:
-            _step(
+            _retry_step(
                 lambda: method(fault.kind, "inject", "break_")(target, memo),
                 f"{fault.slug} was only partially injected",
                 again,
             )
-            _felt(fault, target, progress)
+            _wait_for_symptom(fault, target, progress)
             yield Injected(fault, memo)
         finally:
             revert(fault, target, memo, progress=progress)
@@ -100,20 +100,27 @@ def all_injected(
     after reverting the other faults.
     progress: returns the progress reporter for a fault slug.
     """
-    again = _BESIDE if len(faults) > 1 else _ONCE
-    blocks = [
-        injected(fault, target, journal, progress=progress(fault.slug), again=again) for fault in faults
+    retry_timeouts = _CONCURRENT_RETRY if len(faults) > 1 else _NO_RETRY
+    injections = [
+        injected(fault, target, journal, progress=progress(fault.slug), again=retry_timeouts)
+        for fault in faults
     ]
-    with ThreadPoolExecutor(max_workers=max(len(blocks), 1)) as pool:
-        begun = [pool.submit(block.__enter__) for block in blocks]
+    with ThreadPoolExecutor(max_workers=max(len(injections), 1)) as pool:
+        futures = [pool.submit(injection.__enter__) for injection in injections]
         try:
-            for each in begun:
-                each.result()
+            for future in futures:
+                future.result()
             yield
         finally:
-            there = [block for block, each in zip(blocks, begun, strict=True) if each.exception() is None]
-            for end in [pool.submit(block.__exit__, None, None, None) for block in there]:
-                end.result()
+            active_injections = [
+                injection
+                for injection, future in zip(injections, futures, strict=True)
+                if future.exception() is None
+            ]
+            for revert_future in [
+                pool.submit(injection.__exit__, None, None, None) for injection in active_injections
+            ]:
+                revert_future.result()
 
 
 def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress = SILENT) -> None:
@@ -124,25 +131,29 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
         NeverObserved: the target was unreachable on every attempt.
 
     """
-    undone = False
+    has_reverted = False
 
     def attempt() -> bool:
-        nonlocal undone
+        nonlocal has_reverted
         try:
-            if not undone:
+            if not has_reverted:
                 method(fault.kind, "revert", "mend")(target, memo)
-                undone = True
+                has_reverted = True
             return method(fault.kind, "reverted", "mended")(target, memo)
         except OSError as error:
             raise CannotObserve(f"the rollback of {fault.slug}", "this machine", str(error)) from error
 
     eventually(
-        attempt, bool, expected=f"{fault.slug} is reverted ({fault.says})", timeouts=REVERTS, progress=progress
+        attempt,
+        bool,
+        expected=f"{fault.slug} is reverted ({fault.says})",
+        timeouts=REVERTS,
+        progress=progress,
     )
     if fault.shows is not None:
         eventually(
             lambda: shows(fault, target),
-            lambda shown: not shown,
+            lambda is_present: not is_present,
             expected=f"the symptom has gone: {fault.shows.expected}",
             timeouts=REVERTS,
             progress=progress,
@@ -160,47 +171,47 @@ def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILE
         CannotInject: the journal names an unknown fault, or one could not be reverted; its entry remains.
 
     """
-    known = {**discover(), **CONDITIONS}
-    done: list[str] = []
+    faults_by_slug = {**discover(), **CONDITIONS}
+    reverted_slugs: list[str] = []
     with contextlib.ExitStack() as stack:
         try:
             entries = stack.enter_context(journals.abandoned(journal))
         except Problem as problem:
             raise CannotInject(str(problem)) from None
         for entry in entries:
-            fault = known.get(old_journals.SLUGS.get(entry.fault, entry.fault))
+            fault = faults_by_slug.get(old_journals.SLUGS.get(entry.fault, entry.fault))
             if fault is None:
                 raise CannotInject(f"{entry.file} names a fault that is not in the catalogue")
             if entry.identity in {"", target.identity} or fault.kind.outlives_rebuild:
                 _revert_leftover(fault, target, entry, progress)
-                done.append(entry.fault)
+                reverted_slugs.append(entry.fault)
             entry.forget()
-    return tuple(done)
+    return tuple(reverted_slugs)
 
 
 def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progress: Progress) -> None:
     memo = entry.memo
     if isinstance(fault.kind, FaultKind | Together) and old_journals.is_former(memo):
-        found = old_journals.translated(memo)
-        if found is None:
+        migrated = old_journals.translated(memo)
+        if migrated is None:
             raise CannotInject(
                 f"{fault.slug} was left behind by an earlier release, and only that release can revert it\n"
                 f"to do: run its `python -m faults mend`, or restore what {entry.file} lists and delete it"
             )
-        fault, memo = replace(fault, kind=found[0]), found[1]
+        fault, memo = replace(fault, kind=migrated[0]), migrated[1]
     try:
         revert(fault, target, memo, progress=progress)
     except (AssertionError, CannotObserve, LookupError, ValueError) as error:
-        why = str(error).partition("\n")[0]
+        reason = str(error).partition("\n")[0]
         raise CannotInject(
-            f"{fault.slug}, which an earlier run left in the target, could not be reverted: {why}\n"
+            f"{fault.slug}, which an earlier run left in the target, could not be reverted: {reason}\n"
             f"to do: see {entry.file}; for a lab, `clusterspec lab down` removes it together with its faults"
         ) from error
 
 
-def _before(fault: Fault, target: Target) -> SavedState:
-    if why := fault.kind.available(target):
-        raise LookupError(why)
+def _prepare_injection(fault: Fault, target: Target) -> SavedState:
+    if reason := fault.kind.available(target):
+        raise LookupError(reason)
     if fault.shows is not None and shows(fault, target):
         raise CannotInject(
             f"{fault.slug} would change nothing: its symptom exists already: {fault.shows.expected}"
@@ -208,13 +219,13 @@ def _before(fault: Fault, target: Target) -> SavedState:
     return fault.kind.before(target)
 
 
-def _step(do: Callable[[], T], failure: str, again: Timeouts) -> T:
+def _retry_step(step: Callable[[], T], failure: str, timeouts: Timeouts) -> T:
     """Run an idempotent step with retries. Raises CannotInject with ``failure`` as the message prefix."""
     errors: list[Exception] = []
 
     def attempt() -> tuple[T, ...]:
         try:
-            return (do(),)
+            return (step(),)
         except (CannotObserve, OSError) as error:
             errors.append(error)
             return ()
@@ -222,12 +233,12 @@ def _step(do: Callable[[], T], failure: str, again: Timeouts) -> T:
             raise CannotInject(f"{failure}: {error}") from error
 
     try:
-        return eventually(attempt, bool, expected="the target responds", timeouts=again)[0]
+        return eventually(attempt, bool, expected="the target responds", timeouts=timeouts)[0]
     except NeverHappened:
         raise CannotInject(f"{failure}: {errors[-1]}") from errors[-1]
 
 
-def _felt(fault: Fault, target: Target, progress: Progress) -> None:
+def _wait_for_symptom(fault: Fault, target: Target, progress: Progress) -> None:
     if fault.shows is None:
         return
     try:
@@ -238,8 +249,8 @@ def _felt(fault: Fault, target: Target, progress: Progress) -> None:
             timeouts=SHOWS,
             progress=progress,
         )
-    except (NeverHappened, CannotObserve) as never:
-        raise CannotInject(f"{fault.slug} was injected, but had no effect: {never}") from never
+    except (NeverHappened, CannotObserve) as error:
+        raise CannotInject(f"{fault.slug} was injected, but had no effect: {error}") from error
 
 
 def shows(fault: Fault, target: Target) -> bool:

@@ -58,47 +58,51 @@ def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Gen
         raise ValueError(f"{fault!r} is not a valid fault name")
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     now = datetime.now(UTC).isoformat(timespec="seconds")
-    made = Entry(folder / f"{fault}.json", fault, memo, now, identity)
-    content = {"fault": made.fault, "started": made.started, "identity": identity, "memo": memo}
+    new_entry = Entry(folder / f"{fault}.json", fault, memo, now, identity)
+    content = {"fault": new_entry.fault, "started": new_entry.started, "identity": identity, "memo": memo}
     text = json.dumps(FORMAT.versioned(content), indent=1)
     # Written and locked under a temporary name: no process sees a partial entry, or one without a lock.
-    fresh = folder / f".{fault}.{os.getpid()}"
-    with fresh.open("w", encoding="utf-8") as file:
+    temporary_path = folder / f".{fault}.{os.getpid()}"
+    with temporary_path.open("w", encoding="utf-8") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         file.write(text)
         file.flush()
         os.fsync(file.fileno())
         try:
-            os.link(fresh, made.file)
+            os.link(temporary_path, new_entry.file)
         finally:
-            fresh.unlink()
-        yield made
+            temporary_path.unlink()
+        yield new_entry
 
 
 @contextlib.contextmanager
 def abandoned(folder: Path) -> Generator[tuple[Entry, ...]]:
     """Lock and yield the entries of exited processes, newest first. Raises Problem if one is unreadable."""
-    with contextlib.ExitStack() as held:
-        taken = [found for file in sorted(folder.glob("*.json")) if (found := _take(held, file))]
-        yield tuple(sorted(taken, key=lambda each: each.started, reverse=True))
+    with contextlib.ExitStack() as locks:
+        entries = [
+            locked_entry
+            for file in sorted(folder.glob("*.json"))
+            if (locked_entry := _try_lock_entry(locks, file))
+        ]
+        yield tuple(sorted(entries, key=lambda locked_entry: locked_entry.started, reverse=True))
 
 
-def _take(held: contextlib.ExitStack, file: Path) -> Entry | None:
-    with contextlib.ExitStack() as mine:
+def _try_lock_entry(locks: contextlib.ExitStack, file: Path) -> Entry | None:
+    with contextlib.ExitStack() as file_stack:
         try:
-            handle = mine.enter_context(file.open(encoding="utf-8"))
+            handle = file_stack.enter_context(file.open(encoding="utf-8"))
             fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except (FileNotFoundError, BlockingIOError):
             return None  # just removed, or locked by another process
         if not file.exists():
             return None
         with refusing_unreadable():
-            found = _locked(file, handle)
-        held.push(mine.pop_all())
-        return found
+            locked_entry = _read_locked_entry(file, handle)
+        locks.push(file_stack.pop_all())
+        return locked_entry
 
 
-def _locked(file: Path, handle: TextIO) -> Entry:
+def _read_locked_entry(file: Path, handle: TextIO) -> Entry:
     """Read an entry through its locked handle, because another process may have reused the path."""
 
     def load(_file: Path) -> object:

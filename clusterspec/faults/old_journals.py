@@ -23,15 +23,17 @@ def translated(memo: SavedState) -> tuple[Kind, SavedState] | None:
     """
     match memo:
         case {"parts": former}:
-            parts = [found for each in former if (found := translated(each))]
+            parts = [migrated for part_state in former if (migrated := translated(part_state))]
             if len(parts) == len(former):
-                return Together(tuple(kind for kind, _ in parts)), {"parts": [each for _, each in parts]}
+                return Together(tuple(kind for kind, _ in parts)), {
+                    "parts": [part_state for _, part_state in parts]
+                }
         case {"path": str(path), "restore": restore}:
             return ObjectChanged(path, {}), {"was": {path: {"restore": restore}}, "held": []}
         case {"path": str(path), "original": original}:
             restore = {key: value for key, value in original.items() if key != "status"}
-            was = {"restore": restore, "original": original}
-            return ObjectChanged(path, {}, anew=True), {"was": {path: was}, "held": []}
+            saved = {"restore": restore, "original": original}
+            return ObjectChanged(path, {}, anew=True), {"was": {path: saved}, "held": []}
         case {"path": str(path)} if path.startswith(("/api/", "/apis/")) and "/secrets/" not in path:
             # Secrets are excluded: the legacy format cannot distinguish an added Secret from an overwritten one.
             return ObjectAdded(path.rpartition("/")[0], {}), {"was": {path: None}, "held": []}

@@ -20,7 +20,7 @@ from clusterspec.provisioning.lab.provider import LabPower, LabProcesses
 from clusterspec.provisioning.target import Power, Processes, Target
 
 NO_MACHINES = "the target is not a local lab"
-_CLEARING = threading.Lock()
+_CRASH_RECORD_LOCK = threading.Lock()
 """Serializes resets of crash records: faults are reverted concurrently, and s6 fails on concurrent writes."""
 
 
@@ -46,26 +46,26 @@ def lab(target: Target) -> Lab:
         OSError: the target is not a local lab.
 
     """
-    found = lab_of(target)
-    if found is None:
+    local_lab = lab_of(target)
+    if local_lab is None:
         raise OSError(f"{target.name}: {NO_MACHINES}")
-    return found
+    return local_lab
 
 
 def power(target: Target) -> Power | None:
     """Return the power controller for the target's machines, or None."""
     if target.power is not None:
         return target.power
-    found = lab_of(target)
-    return None if found is None else LabPower(found)
+    local_lab = lab_of(target)
+    return None if local_lab is None else LabPower(local_lab)
 
 
 def processes(target: Target) -> Processes | None:
     """Return the process controller for the target's machines, or None."""
     if target.processes is not None:
         return target.processes
-    found = lab_of(target)
-    return None if found is None else LabProcesses(found)
+    local_lab = lab_of(target)
+    return None if local_lab is None else LabProcesses(local_lab)
 
 
 def api(target: Target, address: str | None = None, *, timeout: float = 10.0) -> Api:
@@ -75,8 +75,8 @@ def api(target: Target, address: str | None = None, *, timeout: float = 10.0) ->
 
 def within(target: Target, host: str, *argv: str) -> str:
     """Run a short command in the network namespace of a lab's host. Raises OSError with its output."""
-    found = lab(target)
-    return network.within(network.namespace(found.name, host), list(argv))
+    local_lab = lab(target)
+    return network.within(network.namespace(local_lab.name, host), list(argv))
 
 
 def is_on(target: Target, host: str) -> bool:
@@ -106,11 +106,11 @@ def forget_deaths(target: Target, *only: str) -> None:
 
     Crashes during a fault must not count when the lab is checked later.
     """
-    found = lab_of(target)
-    if found is None:
+    local_lab = lab_of(target)
+    if local_lab is None:
         return
-    with _CLEARING:
-        for host in only or tuple(each.name for each in found.machines):
-            for state in supervisor.states(found.root(host), died=True):
-                folder = found.root(host) / "run/service" / state.name
+    with _CRASH_RECORD_LOCK:
+        for host in only or tuple(machine.name for machine in local_lab.machines):
+            for state in supervisor.states(local_lab.root(host), died=True):
+                folder = local_lab.root(host) / "run/service" / state.name
                 subprocess.run(["s6-svdt-clear", str(folder)], check=True, capture_output=True)

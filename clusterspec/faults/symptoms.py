@@ -37,18 +37,19 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
 _DNS, _HTTPS = 53, 443
-_ENDINGS = {"Deployment": "-[a-z0-9]+-[a-z0-9]{5}", "DaemonSet": "-[a-z0-9]{5}"}
+_POD_NAME_SUFFIXES = {"Deployment": "-[a-z0-9]+-[a-z0-9]{5}", "DaemonSet": "-[a-z0-9]{5}"}
 """The pattern of the pod name suffix for each workload kind."""
 
 
-def _felt(expected: str, observe: Callable[[Target], bool]) -> Gate[Target]:
+def _make_gate(expected: str, observe: Callable[[Target], bool]) -> Gate[Target]:
     return Gate(observe, expected, bool)
 
 
-def both(one: Gate[Target], two: Gate[Target]) -> Gate[Target]:
+def both(first: Gate[Target], second: Gate[Target]) -> Gate[Target]:
     """Detect that two symptoms are present at the same time."""
-    return _felt(
-        f"{one.expected}, and {two.expected}", lambda target: one.holds(target) and two.holds(target)
+    return _make_gate(
+        f"{first.expected}, and {second.expected}",
+        lambda target: first.holds(target) and second.holds(target),
     )
 
 
@@ -59,49 +60,54 @@ def not_ready(on: str) -> Gate[Target]:
         ready = {node.name for node in kubernetes.nodes(reach.api(target)) if node.ready}
         return ready.isdisjoint(hosts.select(target, on))
 
-    return _felt(f"the {on} is not Ready", observe)
+    return _make_gate(f"the {on} is not Ready", observe)
 
 
 def unmeasured(on: str) -> Gate[Target]:
     """Detect that the Metrics API omits a node. The API serves stale values until its next scrape."""
 
     def observe(target: Target) -> bool:
-        measured = {each.name for each in kubernetes.node_metrics(reach.api(target))}
+        measured = {metrics.name for metrics in kubernetes.node_metrics(reach.api(target))}
         return measured.isdisjoint(hosts.select(target, on))
 
-    return _felt(f"the Metrics API does not list the {on}", observe)
+    return _make_gate(f"the Metrics API does not list the {on}", observe)
 
 
 def admits_strangers(on: str, port: int) -> Gate[Target]:
     """Detect that a server on a node responds without a client certificate."""
 
     def observe(target: Target) -> bool:
-        place = hosts.address(target, hosts.one(target, on))
-        answer = anonymous.get(target.vantages["workstation"], f"https://{place}:{port}/version", timeout=3.0)
-        return isinstance(answer, Response)
+        address = hosts.address(target, hosts.one(target, on))
+        response = anonymous.get(
+            target.vantages["workstation"], f"https://{address}:{port}/version", timeout=3.0
+        )
+        return isinstance(response, Response)
 
-    return _felt(f"port {port} of the {on} responds without a client certificate", observe)
+    return _make_gate(f"port {port} of the {on} responds without a client certificate", observe)
 
 
 def alarmed(on: str) -> Gate[Target]:
     """Detect that a node's etcd member is listening and etcd has an active alarm."""
 
     def observe(target: Target) -> bool:
-        place = hosts.address(target, hosts.one(target, on))
-        answer = tcp.connect(target.vantages["workstation"], place, ETCD_PORT)
-        return isinstance(answer, Connected) and bool(etcd.alarms(target))
+        address = hosts.address(target, hosts.one(target, on))
+        response = tcp.connect(target.vantages["workstation"], address, ETCD_PORT)
+        return isinstance(response, Connected) and bool(etcd.alarms(target))
 
-    return _felt(f"the etcd member of the {on} listens, and etcd has an alarm", observe)
+    return _make_gate(f"the etcd member of the {on} listens, and etcd has an alarm", observe)
 
 
 def reports(on: str, condition: str) -> Gate[Target]:
     """Detect that a node condition is True."""
 
     def observe(target: Target) -> bool:
-        found = {node.name: node.conditions for node in kubernetes.nodes(reach.api(target))}
-        return any((each.type, each.status) == (condition, "True") for each in found[hosts.one(target, on)])
+        conditions_by_node = {node.name: node.conditions for node in kubernetes.nodes(reach.api(target))}
+        return any(
+            (node_condition.type, node_condition.status) == (condition, "True")
+            for node_condition in conditions_by_node[hosts.one(target, on)]
+        )
 
-    return _felt(f"the {on} reports {condition}", observe)
+    return _make_gate(f"the {on} reports {condition}", observe)
 
 
 def public(host: str) -> Gate[Target]:
@@ -110,10 +116,10 @@ def public(host: str) -> Gate[Target]:
     def observe(target: Target) -> bool:
         acme, vantage = target.inventory.acme, target.vantages["internet"]
         roots = acme.chosen.roots if acme else None
-        answer = http.get(vantage, f"https://{filled(target, host)}/", verify=roots, timeout=3.0)
-        return isinstance(answer, Response)
+        response = http.get(vantage, f"https://{filled(target, host)}/", verify=roots, timeout=3.0)
+        return isinstance(response, Response)
 
-    return _felt("the new website is reachable from the internet", observe)
+    return _make_gate("the new website is reachable from the internet", observe)
 
 
 def served(host: str, path: str) -> Gate[Target]:
@@ -121,19 +127,20 @@ def served(host: str, path: str) -> Gate[Target]:
 
     def observe(target: Target) -> bool:
         vip = Pinned(target.vantages["workstation"], str(target.inventory.vips.ingress))
-        answer = exposure.visit(vip, filled(target, host), filled(target, path))
-        return isinstance(answer, Visit) and answer.served
+        response = exposure.visit(vip, filled(target, host), filled(target, path))
+        return isinstance(response, Visit) and response.served
 
-    return _felt("the path is served without a login", observe)
+    return _make_gate("the path is served without a login", observe)
 
 
-def _answers(target: Target, address: str) -> bool:
+def _is_api_responding(target: Target, address: str) -> bool:
     workstation = target.vantages["workstation"]
     return kubernetes.api_health(workstation, target.kubeconfig, address, timeout=3.0).answering
 
 
-API_SILENT: Gate[Target] = _felt(
-    "the API does not respond at its VIP", lambda target: not _answers(target, str(target.inventory.vips.api))
+API_SILENT: Gate[Target] = _make_gate(
+    "the API does not respond at its VIP",
+    lambda target: not _is_api_responding(target, str(target.inventory.vips.api)),
 )
 """The API does not respond at its VIP."""
 
@@ -142,18 +149,20 @@ def silent(on: str) -> Gate[Target]:
     """Detect that the selected API servers are down while the API VIP still responds."""
 
     def observe(target: Target) -> bool:
-        which = [hosts.address(target, name) for name in hosts.select(target, on)]
+        addresses = [hosts.address(target, name) for name in hosts.select(target, on)]
         # The VIP must have moved before scenarios use the API.
         vip = str(target.inventory.vips.api)
-        return not any(_answers(target, each) for each in which) and _answers(target, vip)
+        return not any(_is_api_responding(target, address) for address in addresses) and _is_api_responding(
+            target, vip
+        )
 
-    return _felt(f"the API server on the {on} does not respond", observe)
+    return _make_gate(f"the API server on the {on} does not respond", observe)
 
 
-def _alive(target: Target, namespace: str) -> list[kubernetes.Pod]:
+def _list_active_pods(target: Target, namespace: str) -> list[kubernetes.Pod]:
     """Return the pods that have not terminated. Evicted pods remain listed next to their replacements."""
-    found = kubernetes.pods(reach.api(target), filled(target, namespace))
-    return [pod for pod in found if pod.phase not in {"Succeeded", "Failed"}]
+    all_pods = kubernetes.pods(reach.api(target), filled(target, namespace))
+    return [pod for pod in all_pods if pod.phase not in {"Succeeded", "Failed"}]
 
 
 def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
@@ -161,15 +170,17 @@ def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
 
     def observe(target: Target) -> bool:
         api = reach.api(target)
-        look = kubernetes.deployment if kind == "Deployment" else kubernetes.daemonset
-        space, own_name = filled(target, namespace), filled(target, name)
-        found = look(api, space, own_name)
+        get_workload = kubernetes.deployment if kind == "Deployment" else kubernetes.daemonset
+        workload_namespace, workload_name = filled(target, namespace), filled(target, name)
+        workload = get_workload(api, workload_namespace, workload_name)
         # Exclude workloads whose names begin with this one's.
-        own = re.compile(rf"{re.escape(own_name)}{_ENDINGS[kind]}")
-        there = [pod for pod in _alive(target, namespace) if own.fullmatch(pod.name)]
-        return found is not None and found.complete and found.desired == number == len(there)
+        name_pattern = re.compile(rf"{re.escape(workload_name)}{_POD_NAME_SUFFIXES[kind]}")
+        workload_pods = [
+            pod for pod in _list_active_pods(target, namespace) if name_pattern.fullmatch(pod.name)
+        ]
+        return workload is not None and workload.complete and workload.desired == number == len(workload_pods)
 
-    return _felt(f"the {kind} has {number} ready pods", observe)
+    return _make_gate(f"the {kind} has {number} ready pods", observe)
 
 
 def gone(service: str, kind: str = "Deployment") -> Gate[Target]:
@@ -190,34 +201,40 @@ def chain(service: str, by: str) -> Gate[Target]:
         if acme is None or host is None:
             return False
         workstation, vip = target.vantages["workstation"], str(target.inventory.vips.ingress)
-        shown = {
+        attempts = {
             environment: tls.handshake(workstation, vip, _HTTPS, host, roots)
             for environment, roots in (("production", acme.production.roots), ("staging", acme.staging.roots))
         }
-        made = {environment: each for environment, each in shown.items() if isinstance(each, Handshake)}
-        known = {environment for environment, each in made.items() if each.verified}
-        return bool(made) and known == ({by} if by else set())
+        handshakes = {
+            environment: handshake
+            for environment, handshake in attempts.items()
+            if isinstance(handshake, Handshake)
+        }
+        trusted_environments = {
+            environment for environment, handshake in handshakes.items() if handshake.verified
+        }
+        return bool(handshakes) and trusted_environments == ({by} if by else set())
 
-    return _felt(f"the website of {service} presents a chain from {by or 'an unknown CA'}", observe)
+    return _make_gate(f"the website of {service} presents a chain from {by or 'an unknown CA'}", observe)
 
 
 def setting(key: str, value: str) -> Gate[Target]:
     """Detect that PowerDNS runs with a setting value. key: one of `probes.nameservers.powerdns.SETTINGS`."""
-    return _felt(
+    return _make_gate(
         f"PowerDNS has {key} = {value!r}", lambda target: dns.settings(context.of(target)).get(key) == value
     )
 
 
 def unprobed() -> Gate[Target]:
     """Detect that TCP MTU probing is disabled in the PowerDNS pod."""
-    return _felt(
+    return _make_gate(
         "TCP MTU probing is off in PowerDNS' pod", lambda target: dns.probing(context.of(target)) == "0"
     )
 
 
 def open_to_proxies() -> Gate[Target]:
     """Detect that the PowerDNS pod lacks the annotation that exempts it from DNS proxies."""
-    return _felt(
+    return _make_gate(
         "the PowerDNS pod lacks the proxy exemption annotation",
         lambda target: not dns.pod(context.of(target)).kept_from_proxies,
     )
@@ -225,7 +242,7 @@ def open_to_proxies() -> Gate[Target]:
 
 def unanswered(which: str) -> Gate[Target]:
     """Detect that a DNS server does not answer SOA queries. which: a field of `chapters.dns.Snapshot`."""
-    return _felt(
+    return _make_gate(
         f"the {which} does not answer",
         lambda target: serials.soa(dns.soa(context.of(target), which)) is None,
     )
@@ -235,19 +252,19 @@ def dns_vip_unreachable() -> Gate[Target]:
     """Detect that neither the workstation nor the VPS can connect to the DNS VIP."""
 
     def observe(target: Target) -> bool:
-        places = (target.vantages["workstation"], target.vantages["vps"])
+        vantages = (target.vantages["workstation"], target.vantages["vps"])
         vip = str(target.inventory.vips.dns)
         # Each connection refreshes the ARP entry for the VIP, so without a flush the entry would never expire.
         for host in ("workstation", "gateway") if reach.lab_of(target) else ():
             reach.within(target, host, "ip", "neighbour", "flush", "to", vip)
-        return not any(isinstance(tcp.connect(each, vip, _DNS, 2.0), Connected) for each in places)
+        return not any(isinstance(tcp.connect(vantage, vip, _DNS, 2.0), Connected) for vantage in vantages)
 
-    return _felt("the DNS VIP is unreachable", observe)
+    return _make_gate("the DNS VIP is unreachable", observe)
 
 
 def passed_on() -> Gate[Target]:
     """Detect that the VPS serves the cluster's certificate for an unknown hostname."""
-    return _felt(
+    return _make_gate(
         "the VPS serves the cluster's certificate for an unknown hostname",
         lambda target: public_path.forwarded(public_path.unknown_sni(context.of(target))),
     )
@@ -257,21 +274,24 @@ def provider_fails(status: int) -> Gate[Target]:
     """Detect that the identity provider returns an HTTP status at its public hostname."""
 
     def observe(target: Target) -> bool:
-        found = identity.described(context.of(target)).values()
-        return any(isinstance(each, Response) and each.status == status for each in found)
+        responses = identity.described(context.of(target)).values()
+        return any(isinstance(response, Response) and response.status == status for response in responses)
 
-    return _felt(f"the identity provider returns HTTP {status}", observe)
+    return _make_gate(f"the identity provider returns HTTP {status}", observe)
 
 
 def provider_calls_itself(host: str) -> Gate[Target]:
     """Detect that the identity provider's public discovery document names ``host`` as the issuer."""
 
     def observe(target: Target) -> bool:
-        found = identity.described(context.of(target)).values()
-        named = filled(target, host)
-        return any(isinstance(each, identity.Described) and host_of(each.issuer) == named for each in found)
+        documents = identity.described(context.of(target)).values()
+        issuer_host = filled(target, host)
+        return any(
+            isinstance(document, identity.Described) and host_of(document.issuer) == issuer_host
+            for document in documents
+        )
 
-    return _felt("the identity provider's issuer is its cluster-internal hostname", observe)
+    return _make_gate("the identity provider's issuer is its cluster-internal hostname", observe)
 
 
 def unsynced(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
@@ -282,13 +302,17 @@ def unsynced(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
     """
 
     def observe(target: Target) -> bool:
-        api, wanted = reach.api(target), (filled(target, name), ready, version)
-        stores = [one for one in external_secrets.stores(api) if (one.name, one.ready, one.version) == wanted]
-        found = external_secrets.external_secrets(api)
-        failed = [not one.ready for store in stores for one in found if one.is_from(store)]
+        api, expected = reach.api(target), (filled(target, name), ready, version)
+        stores = [
+            store
+            for store in external_secrets.stores(api)
+            if (store.name, store.ready, store.version) == expected
+        ]
+        secrets = external_secrets.external_secrets(api)
+        failed = [not secret.ready for store in stores for secret in secrets if secret.is_from(store)]
         return any(failed) and (all(failed) or not ready)
 
-    return _felt("ExternalSecrets cannot read their ClusterSecretStore", observe)
+    return _make_gate("ExternalSecrets cannot read their ClusterSecretStore", observe)
 
 
 def drawn(namespace: str, name: str, *, seconds: int) -> Gate[Target]:
@@ -296,51 +320,54 @@ def drawn(namespace: str, name: str, *, seconds: int) -> Gate[Target]:
     path = f"/apis/external-secrets.io/v1beta1/namespaces/{namespace}/externalsecrets/{name}"
 
     def observe(target: Target) -> bool:
-        found = get(target, filled(target, path)) or {}
-        made = part(found, "metadata").get("creationTimestamp")
-        again = part(found, "status").get("refreshTime")
-        if not made or not again:
+        external_secret = get(target, filled(target, path)) or {}
+        created_at = part(external_secret, "metadata").get("creationTimestamp")
+        refreshed_at = part(external_secret, "status").get("refreshTime")
+        if not created_at or not refreshed_at:
             return False
-        return (datetime.fromisoformat(again) - datetime.fromisoformat(made)).total_seconds() > seconds
+        return (
+            datetime.fromisoformat(refreshed_at) - datetime.fromisoformat(created_at)
+        ).total_seconds() > seconds
 
-    return _felt(f"ExternalSecret {name} is refreshed more than {seconds} s after its creation", observe)
+    return _make_gate(f"ExternalSecret {name} is refreshed more than {seconds} s after its creation", observe)
 
 
 def rolling(name: str) -> Gate[Target]:
     """Detect that a workload's status counts an outdated pod. A busy controller updates the status late."""
 
     def observe(target: Target) -> bool:
-        return any(one.name == name and one.old for one in rollouts.rollouts(reach.api(target)))
+        return any(rollout.name == name and rollout.old for rollout in rollouts.rollouts(reach.api(target)))
 
-    return _felt(f"{name} has a pod of an earlier version", observe)
+    return _make_gate(f"{name} has a pod of an earlier version", observe)
 
 
 def unscheduled(namespace: str, name: str) -> Gate[Target]:
     """Detect that one pod of a workload is Pending while another is Running."""
 
     def observe(target: Target) -> bool:
-        found = _alive(target, namespace)
-        return {pod.phase for pod in found if pod.name.startswith(f"{name}-")} == {"Pending", "Running"}
+        active_pods = _list_active_pods(target, namespace)
+        return {pod.phase for pod in active_pods if pod.name.startswith(f"{name}-")} == {"Pending", "Running"}
 
-    return _felt(f"a pod of {name} is Pending while another one runs", observe)
+    return _make_gate(f"a pod of {name} is Pending while another one runs", observe)
 
 
 def waits(namespace: str, reason: str) -> Gate[Target]:
     """Detect that a container in a namespace is waiting with the given reason."""
 
     def observe(target: Target) -> bool:
-        found, wanted = identity.waiting(context.of(target)), (filled(target, namespace), reason)
-        return any((each.namespace, each.reason) == wanted for each in found)
+        containers, expected = identity.waiting(context.of(target)), (filled(target, namespace), reason)
+        return any((container.namespace, container.reason) == expected for container in containers)
 
-    return _felt(f"a container is waiting with reason {reason}", observe)
+    return _make_gate(f"a container is waiting with reason {reason}", observe)
 
 
 def out_of_memory(pod: str) -> Gate[Target]:
     """Detect that a container in the pod was OOMKilled and restarted."""
-    return _felt(
+    return _make_gate(
         "a container was OOMKilled",
         lambda target: any(
-            one.pod == pod and one.out_of_memory for one in restarts.containers(reach.api(target))
+            container.pod == pod and container.out_of_memory
+            for container in restarts.containers(reach.api(target))
         ),
     )
 
@@ -349,47 +376,52 @@ def runs(path: str, words: str) -> Gate[Target]:
     """Detect that the Deployment at an API path has rolled out a pod template that contains the given text."""
 
     def observe(target: Target) -> bool:
-        found = get(target, filled(target, path)) or {}
-        return words in json.dumps(part(found, "spec", "template")) and settled(found)
+        deployment = get(target, filled(target, path)) or {}
+        return words in json.dumps(part(deployment, "spec", "template")) and settled(deployment)
 
-    return _felt(f"the pods run with {words}", observe)
+    return _make_gate(f"the pods run with {words}", observe)
 
 
 def troubled(kind: str, name: str, trouble: str) -> Gate[Target]:
     """Detect that a Flux source or Kustomization is not Ready for a reason in `probes.gitops.flux_troubles`."""
-    look = flux.kustomizations if kind == "Kustomization" else flux.sources
+    list_resources = flux.kustomizations if kind == "Kustomization" else flux.sources
 
     def observe(target: Target) -> bool:
-        wanted = (filled(target, "{gitops.namespace}"), filled(target, name), trouble)
-        return any((one.namespace, one.name, one.trouble) == wanted for one in look(reach.api(target)))
+        expected = (filled(target, "{gitops.namespace}"), filled(target, name), trouble)
+        return any(
+            (resource.namespace, resource.name, resource.trouble) == expected
+            for resource in list_resources(reach.api(target))
+        )
 
-    return _felt(f"a {kind} is not Ready, because {trouble}", observe)
+    return _make_gate(f"a {kind} is not Ready, because {trouble}", observe)
 
 
 def upgraded(name: str, status: str) -> Gate[Target]:
     """Detect that a HelmRelease has several revisions and the latest has the given Helm status."""
 
     def observe(target: Target) -> bool:
-        found = (one.upgrades for one in flux.helm_releases(reach.api(target)) if one.name == name)
-        return any(len(upgrades) > 1 and upgrades[0].status == status for upgrades in found)
+        histories = (
+            release.upgrades for release in flux.helm_releases(reach.api(target)) if release.name == name
+        )
+        return any(len(upgrades) > 1 and upgrades[0].status == status for upgrades in histories)
 
-    return _felt(f"the upgrade of a HelmRelease is {status}", observe)
+    return _make_gate(f"the upgrade of a HelmRelease is {status}", observe)
 
 
 def shared(key: str) -> Gate[Target]:
     """Detect that several Kustomizations have applied one object. key: in the format of `flux.object_key`."""
 
     def observe(target: Target) -> bool:
-        found = ownership.twice(flux.kustomizations(reach.api(target)))
-        return any(one.key == filled(target, key) for one in found)
+        conflicts = ownership.twice(flux.kustomizations(reach.api(target)))
+        return any(conflict.key == filled(target, key) for conflict in conflicts)
 
-    return _felt("two Kustomizations have applied the same object", observe)
+    return _make_gate("two Kustomizations have applied the same object", observe)
 
 
 def undelivered(name: str) -> Gate[Target]:
     """Detect that a Flux Alert was not delivered to its provider."""
 
     def observe(target: Target) -> bool:
-        return any(one.failed and one.name == name for one in flux.alerts(reach.api(target)))
+        return any(alert.failed and alert.name == name for alert in flux.alerts(reach.api(target)))
 
-    return _felt("an Alert did not reach its provider", observe)
+    return _make_gate("an Alert did not reach its provider", observe)

@@ -20,12 +20,12 @@ from clusterspec.probes.workloads.workload_images import image_of
 from clusterspec.provisioning.lab.topology import GATEWAY_TAILNET
 from clusterspec.provisioning.target import Target
 
-_NAME = re.compile(r"\{([a-z][\w. -]*)\}")
+_PLACEHOLDER = re.compile(r"\{([a-z][\w. -]*)\}")
 _WORKLOAD = re.compile(r"services\.(.+)\.workload")
 _PODS_OF, _NAME_OF = "pods of ", "name of "
 
 
-def filled(target: Target, words: str, *, on: str = "", escaped: bool = False) -> str:
+def filled(target: Target, text: str, *, on: str = "", escaped: bool = False) -> str:
     """Return the text with its placeholders expanded.
 
     A placeholder is a dotted inventory key such as "{services.vault.namespace}", a key of `_DERIVED`, or one of:
@@ -48,11 +48,11 @@ def filled(target: Target, words: str, *, on: str = "", escaped: bool = False) -
 
     """
 
-    def value(match: re.Match[str]) -> str:
-        found = _value(target, match[1], on)
-        return re.escape(found) if escaped else found
+    def expand_match(match: re.Match[str]) -> str:
+        replacement = _resolve_placeholder(target, match[1], on)
+        return re.escape(replacement) if escaped else replacement
 
-    return _NAME.sub(value, words)
+    return _PLACEHOLDER.sub(expand_match, text)
 
 
 def filled_in(target: Target, value: Any, *, on: str = "") -> Any:
@@ -60,129 +60,132 @@ def filled_in(target: Target, value: Any, *, on: str = "") -> Any:
     if isinstance(value, str):
         return filled(target, value, on=on)
     if isinstance(value, Mapping):
-        held = cast("Mapping[str, Any]", value)
-        return {filled(target, key, on=on): filled_in(target, each, on=on) for key, each in held.items()}
+        mapping = cast("Mapping[str, Any]", value)
+        return {filled(target, key, on=on): filled_in(target, child, on=on) for key, child in mapping.items()}
     if isinstance(value, list | tuple):
-        return [filled_in(target, each, on=on) for each in cast("Sequence[Any]", value)]
+        return [filled_in(target, child, on=on) for child in cast("Sequence[Any]", value)]
     return value
 
 
-def _value(target: Target, name: str, on: str) -> str:
+def _resolve_placeholder(target: Target, name: str, on: str) -> str:
     inventory = target.inventory
     if name in _DERIVED:
         return str(_DERIVED[name](inventory))
-    if name in _ASKED_FOR:
-        return _ASKED_FOR[name](target, on)
+    if name in _TARGET_LOOKUPS:
+        return _TARGET_LOOKUPS[name](target, on)
     if name.startswith(_NAME_OF):
         return hosts.one(target, name.removeprefix(_NAME_OF))
     if name.startswith(_PODS_OF):
-        return _pods_of(target, hosts.one(target, name.removeprefix(_PODS_OF)))
+        return _get_pod_cidr(target, hosts.one(target, name.removeprefix(_PODS_OF)))
     if service := _WORKLOAD.fullmatch(name):
-        return _there(inventory, f"services.{service[1]}").workload or service[1]
-    return str(_there(inventory, name))
+        return _get_inventory_value(inventory, f"services.{service[1]}").workload or service[1]
+    return str(_get_inventory_value(inventory, name))
 
 
-def _image(target: Target) -> str:
-    probe = _there(target.inventory, "probe")
+def _get_probe_image(target: Target) -> str:
+    probe = _get_inventory_value(target.inventory, "probe")
     return image_of(reach.api(target), probe.namespace, probe.daemonset)
 
 
-def _store(target: Target) -> str:
-    for each in external_secrets.stores(reach.api(target)):
-        if each.kind == "ClusterSecretStore":
-            return each.name
+def _find_secret_store(target: Target) -> str:
+    for store in external_secrets.stores(reach.api(target)):
+        if store.kind == "ClusterSecretStore":
+            return store.name
     raise LookupError("the cluster has no ClusterSecretStore")
 
 
-def _dns_service(target: Target) -> str:
-    namespace, vip = _there(target.inventory, "services.powerdns").namespace, str(target.inventory.vips.dns)
-    for each in powerdns.services(reach.api(target), namespace):
-        if vip in each.external_addresses:
-            return each.name
+def _find_dns_service(target: Target) -> str:
+    namespace, vip = (
+        _get_inventory_value(target.inventory, "services.powerdns").namespace,
+        str(target.inventory.vips.dns),
+    )
+    for service in powerdns.services(reach.api(target), namespace):
+        if vip in service.external_addresses:
+            return service.name
     raise LookupError(f"no Service in namespace {namespace} has the address {vip}")
 
 
-def _sealed(target: Target) -> str:
+def _find_sealed_secret_path(target: Target) -> str:
     # Use the last SealedSecret: the first ones in the lab belong to backups, whose restore tests would fail too.
-    for each in reversed(sealed_secrets.sealed_secrets(reach.api(target))):
-        return f"/api/v1/namespaces/{each.namespace}/secrets/{each.name}"
+    for secret in reversed(sealed_secrets.sealed_secrets(reach.api(target))):
+        return f"/api/v1/namespaces/{secret.namespace}/secrets/{secret.name}"
     raise LookupError("the cluster has no SealedSecret")
 
 
-def _git_url(target: Target) -> str:
-    wanted = _there(target.inventory, "gitops")
-    if found := flux.repository(reach.api(target), wanted.namespace, wanted.source):
-        return found.url
-    raise LookupError(f"the cluster has no GitRepository {wanted.namespace}/{wanted.source}")
+def _get_git_url(target: Target) -> str:
+    gitops = _get_inventory_value(target.inventory, "gitops")
+    if repository := flux.repository(reach.api(target), gitops.namespace, gitops.source):
+        return repository.url
+    raise LookupError(f"the cluster has no GitRepository {gitops.namespace}/{gitops.source}")
 
 
-def _above_etcd(target: Target) -> str:
+def _compute_etcd_quota(target: Target) -> str:
     inventory = target.inventory
     files = [file for name in inventory.etcd_credentials if (file := inventory.credentials[name].file)]
     if not files:
         raise LookupError("the inventory has no etcd credential files")
     urls = (etcd.endpoint(node.address) for node in reversed(inventory.controlplanes))
     for url in urls:
-        found = etcd.status(target.vantages["workstation"], url, etcd.Certificates(*files))
-        if isinstance(found, etcd.Status):
-            return str(found.database_bytes * 6 // 5)
+        status = etcd.status(target.vantages["workstation"], url, etcd.Certificates(*files))
+        if isinstance(status, etcd.Status):
+            return str(status.database_bytes * 6 // 5)
     raise LookupError("no etcd member responds")
 
 
-def _backend(target: Target) -> str:
+def _find_website_service(target: Target) -> str:
     """Return the Service behind the test website."""
-    where = _there(target.inventory, "services.test-app").namespace
-    found = reach.api(target).list(
-        "the Ingresses", f"/apis/networking.k8s.io/v1/namespaces/{where}/ingresses"
+    namespace = _get_inventory_value(target.inventory, "services.test-app").namespace
+    ingresses = reach.api(target).list(
+        "the Ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses"
     )
-    for each in found:
-        return str(each["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"])
-    raise LookupError(f"namespace {where} has no Ingress")
+    for ingress in ingresses:
+        return str(ingress["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"])
+    raise LookupError(f"namespace {namespace} has no Ingress")
 
 
-def _relative(inventory: Strict, host: str) -> str:
+def _strip_zone(inventory: Strict, host: str) -> str:
     return host.removesuffix(inventory.cluster.domain).rstrip(".") or "@"
 
 
-def _pods_of(target: Target, node: str) -> str:
-    for found in pod_ranges(reach.api(target)).get(node, ()):
-        return str(ipaddress.ip_network(found))
+def _get_pod_cidr(target: Target, node: str) -> str:
+    for cidr in pod_ranges(reach.api(target)).get(node, ()):
+        return str(ipaddress.ip_network(cidr))
     raise LookupError(f"node {node} has no pod CIDR")
 
 
-def _there(inventory: Strict, name: str) -> Any:
-    found: Any = inventory
+def _get_inventory_value(inventory: Strict, name: str) -> Any:
+    value: Any = inventory
     for key in name.split("."):
-        table: Any = found
-        found = (
+        table: Any = value
+        value = (
             cast("Mapping[str, Any]", table).get(key)
             if isinstance(table, Mapping)
             else getattr(table, key, None)
         )
-        if found is None:
+        if value is None:
             raise LookupError(f"the inventory has no {name}")
-    return found
+    return value
 
 
-def _pool(inventory: Strict, of: IPv4Address | None = None) -> Pool:
+def _find_pool(inventory: Strict, address: IPv4Address | None = None) -> Pool:
     """Return the pool that contains the address or, by default, the first pool with auto-assignment."""
     for pool in inventory.pools:
-        if any(of in each for each in pool.addresses) if of else pool.auto_assign:
+        if any(address in address_range for address_range in pool.addresses) if address else pool.auto_assign:
             return pool
-    raise LookupError(f"the inventory has no pool with {of or 'auto_assign'}")
+    raise LookupError(f"the inventory has no pool with {address or 'auto_assign'}")
 
 
-def _half(inventory: Strict) -> str:
-    whole = _pool(inventory).addresses[0]
-    return f"{whole.first}-{whole.first + (int(whole.last) - int(whole.first)) // 2}"
+def _halve_pool_range(inventory: Strict) -> str:
+    address_range = _find_pool(inventory).addresses[0]
+    return f"{address_range.first}-{address_range.first + (int(address_range.last) - int(address_range.first)) // 2}"
 
 
-def _cilium(inventory: Strict) -> Cilium:
+def _get_cilium_settings(inventory: Strict) -> Cilium:
     """Return the Cilium settings, or the defaults, so that a fault can report which object is missing."""
     return inventory.cni.cilium or Cilium(replaces_kube_proxy=False)
 
 
-def _beyond(inventory: Strict) -> str:
+def _pick_unrouted_range(inventory: Strict) -> str:
     end = inventory.routes.advertised.broadcast_address
     return f"{end + 9}-{end + 29}"
 
@@ -191,37 +194,41 @@ _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "spare": lambda inventory: inventory.cluster.node_network[-2],  # an unused address of the node network
     "prefix": lambda inventory: inventory.cluster.node_network.prefixlen,  # of the node network
     "tailnet gateway": lambda _inventory: GATEWAY_TAILNET,
-    "pool of services": lambda inventory: _pool(inventory).name,
-    "pool of ingress": lambda inventory: _pool(inventory, inventory.vips.ingress).name,
-    "pool of dns": lambda inventory: _pool(inventory, inventory.vips.dns).name,
-    "half of the services": _half,  # the first half of the pool's addresses
-    "mirrored registry": lambda inventory: _there(inventory, "registry").mirrored[0],
-    "unseen image": lambda inventory: _there(inventory, "registry").unseen[-1],
+    "pool of services": lambda inventory: _find_pool(inventory).name,
+    "pool of ingress": lambda inventory: _find_pool(inventory, inventory.vips.ingress).name,
+    "pool of dns": lambda inventory: _find_pool(inventory, inventory.vips.dns).name,
+    "half of the services": _halve_pool_range,  # the first half of the pool's addresses
+    "mirrored registry": lambda inventory: _get_inventory_value(inventory, "registry").mirrored[0],
+    "unseen image": lambda inventory: _get_inventory_value(inventory, "registry").unseen[-1],
     # the address that kubeadm chooses
     "cluster dns": lambda inventory: inventory.cluster.service_network[10],
     # relative to the zone
-    "website": lambda inventory: _relative(inventory, _there(inventory, "services.test-app.host")),
-    "login path": lambda inventory: _there(inventory, "services.test-app.login_paths")[0],
-    "name server": lambda inventory: _relative(inventory, _there(inventory, "dns").nameservers[-1]),
+    "website": lambda inventory: _strip_zone(
+        inventory, _get_inventory_value(inventory, "services.test-app.host")
+    ),
+    "login path": lambda inventory: _get_inventory_value(inventory, "services.test-app.login_paths")[0],
+    "name server": lambda inventory: _strip_zone(
+        inventory, _get_inventory_value(inventory, "dns").nameservers[-1]
+    ),
     "etcd snapshots": lambda inventory: "/cronjobs/".join(inventory.backups.job("etcd")),
     "vault snapshots": lambda inventory: "/cronjobs/".join(inventory.backups.job("vault")),
     # the namespaces of Prometheus and of the log store
-    "of metrics": lambda inventory: _there(inventory, "metrics.service").partition("/")[0],
-    "of logs": lambda inventory: _there(inventory, "logs.service").partition("/")[0],
-    "cilium namespace": lambda inventory: _cilium(inventory).namespace,
-    "cilium agent": lambda inventory: _cilium(inventory).agent,
-    "cilium operator": lambda inventory: _cilium(inventory).operator,
+    "of metrics": lambda inventory: _get_inventory_value(inventory, "metrics.service").partition("/")[0],
+    "of logs": lambda inventory: _get_inventory_value(inventory, "logs.service").partition("/")[0],
+    "cilium namespace": lambda inventory: _get_cilium_settings(inventory).namespace,
+    "cilium agent": lambda inventory: _get_cilium_settings(inventory).agent,
+    "cilium operator": lambda inventory: _get_cilium_settings(inventory).operator,
     "first worker": lambda inventory: inventory.workers[0].name,
-    "beyond the route": _beyond,  # unused addresses outside the advertised route
+    "beyond the route": _pick_unrouted_range,  # unused addresses outside the advertised route
 }
-_ASKED_FOR: Mapping[str, Callable[[Target, str], str]] = {
+_TARGET_LOOKUPS: Mapping[str, Callable[[Target, str], str]] = {
     "node": lambda _target, on: on,
     "address": hosts.address,
-    "image": lambda target, _on: _image(target),
-    "secret store": lambda target, _on: _store(target),
-    "dns service": lambda target, _on: _dns_service(target),
-    "website service": lambda target, _on: _backend(target),
-    "sealed secret": lambda target, _on: _sealed(target),
-    "git url": lambda target, _on: _git_url(target),
-    "above etcd": lambda target, _on: _above_etcd(target),
+    "image": lambda target, _on: _get_probe_image(target),
+    "secret store": lambda target, _on: _find_secret_store(target),
+    "dns service": lambda target, _on: _find_dns_service(target),
+    "website service": lambda target, _on: _find_website_service(target),
+    "sealed secret": lambda target, _on: _find_sealed_secret_path(target),
+    "git url": lambda target, _on: _get_git_url(target),
+    "above etcd": lambda target, _on: _compute_etcd_quota(target),
 }

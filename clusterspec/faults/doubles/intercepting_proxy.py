@@ -12,56 +12,56 @@ from __future__ import annotations
 import asyncio
 import sys
 
-_PORT = 53
-_LENGTH = 2
-_CHUNK = 1 << 16
+_DNS_PORT = 53
+_LENGTH_PREFIX_BYTES = 2
+_CHUNK_BYTES = 1 << 16
 
 
-async def _message(reader: asyncio.StreamReader) -> bytes:
+async def _read_message(reader: asyncio.StreamReader) -> bytes:
     """Read one DNS message including its length prefix. Return empty bytes at the end of the stream."""
     try:
-        length = await reader.readexactly(_LENGTH)
+        length = await reader.readexactly(_LENGTH_PREFIX_BYTES)
         return length + await reader.readexactly(int.from_bytes(length, "big"))
     except (asyncio.IncompleteReadError, ConnectionError):
         return b""
 
 
-async def _pass_on(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+async def _forward_stream(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
     try:
-        while data := await reader.read(_CHUNK):
+        while data := await reader.read(_CHUNK_BYTES):
             writer.write(data)
             await writer.drain()
     except ConnectionError:
         pass
 
 
-async def _intercepted(
-    client: asyncio.StreamReader, answers: asyncio.StreamWriter, server: str, linger: float
+async def _handle_connection(
+    client_reader: asyncio.StreamReader, client_writer: asyncio.StreamWriter, server: str, linger: float
 ) -> None:
     try:
-        upstream, questions = await asyncio.open_connection(server, _PORT)
+        upstream_reader, upstream_writer = await asyncio.open_connection(server, _DNS_PORT)
     except OSError:
-        answers.close()
+        client_writer.close()
         return
-    asking = asyncio.ensure_future(_pass_on(client, questions))
+    forward_task = asyncio.ensure_future(_forward_stream(client_reader, upstream_writer))
     try:
-        first = await _message(upstream)
-        answers.write(first)
-        await answers.drain()
-        if first and await _message(upstream):
+        first_message = await _read_message(upstream_reader)
+        client_writer.write(first_message)
+        await client_writer.drain()
+        if first_message and await _read_message(upstream_reader):
             # The event is never set, so the connection stalls until the timeout.
             await asyncio.wait_for(asyncio.Event().wait(), linger)
     except (TimeoutError, ConnectionError):
         pass
     finally:
-        asking.cancel()
-        questions.close()
-        answers.close()
+        forward_task.cancel()
+        upstream_writer.close()
+        client_writer.close()
 
 
 async def _main(listen: str, port: int, server: str, linger: float) -> None:
     listener = await asyncio.start_server(
-        lambda reader, writer: _intercepted(reader, writer, server, linger), listen, port
+        lambda reader, writer: _handle_connection(reader, writer, server, linger), listen, port
     )
     async with listener:
         await listener.serve_forever()

@@ -26,9 +26,9 @@ from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import backup_store
 from clusterspec.provisioning.target import Target
 
-_ENDS = Timeouts(within=180.0, every=1.0)
+_JOB_TIMEOUTS = Timeouts(within=180.0, every=1.0)
 _MOUNTED = 'grep -q " $1 " /proc/mounts'
-_FILL = f"""
+_FILL_DISK_SCRIPT = f"""
 {_MOUNTED} && exit 0
 # The working directory remains the folder below the new file system.
 cd "$1"
@@ -64,11 +64,11 @@ class LastStartBackdated(OfBackup):
     days: int
 
     def _save(self, target: Target, place: str) -> str | None:
-        return _last_start(target, place)
+        return _get_last_start(target, place)
 
     def _inject(self, target: Target, place: str, _saved: str | None) -> None:
-        then = (datetime.now(UTC) - timedelta(days=self.days)).strftime("%Y-%m-%dT%H:%M:%SZ")
-        send(target, "PATCH", f"{place}/status", {"status": {"lastScheduleTime": then}})
+        backdated_time = (datetime.now(UTC) - timedelta(days=self.days)).strftime("%Y-%m-%dT%H:%M:%SZ")
+        send(target, "PATCH", f"{place}/status", {"status": {"lastScheduleTime": backdated_time}})
 
     def _revert(self, target: Target, place: str, saved: str | None) -> None:
         if not self._is_reverted(target, place, saved):
@@ -76,8 +76,8 @@ class LastStartBackdated(OfBackup):
 
     def _is_reverted(self, target: Target, place: str, saved: str | None) -> bool:
         """Accept the saved start time or a recent one, since a scheduled Job may have started meanwhile."""
-        now = _last_start(target, place)
-        return now == saved or (now or "") > (datetime.now(UTC) - timedelta(days=1)).isoformat()
+        last_start = _get_last_start(target, place)
+        return last_start == saved or (last_start or "") > (datetime.now(UTC) - timedelta(days=1)).isoformat()
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,27 +96,29 @@ class BackupRun(OfBackup):
         metadata, template = cron_job["metadata"], part(cron_job, "spec", "jobTemplate", "spec", "template")
         owner = {"apiVersion": "batch/v1", "kind": "CronJob", "controller": True}
         owner |= {"name": metadata["name"], "uid": metadata["uid"]}
-        jobs, _, name = _job_path(place).rpartition("/")
-        changed = merged(template, resolved(target, template, {"spec": self.pod}))
+        jobs, _, name = _get_job_path(place).rpartition("/")
+        patched_template = merged(template, resolved(target, template, {"spec": self.pod}))
         job = {
             "metadata": {"name": name, "ownerReferences": [owner]},
-            "spec": {"backoffLimit": 0, "template": changed},
+            "spec": {"backoffLimit": 0, "template": patched_template},
         }
         send(target, "POST", jobs, job, fine=(CONFLICT,))
-        ended = eventually(
+        finished_job = eventually(
             lambda: backups.job(reach.api(target), metadata["namespace"], name),
-            lambda found: bool(found.succeeded or found.over),
+            lambda job_status: bool(job_status.succeeded or job_status.over),
             expected=f"the Job {name} has finished",
-            timeouts=_ENDS,
+            timeouts=_JOB_TIMEOUTS,
         )
-        if bool(ended.over) != self.fails:
-            raise LookupError(f"the backup Job was expected to {'fail' if self.fails else 'succeed'}: {ended}")
+        if bool(finished_job.over) != self.fails:
+            raise LookupError(
+                f"the backup Job was expected to {'fail' if self.fails else 'succeed'}: {finished_job}"
+            )
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
-        send(target, "DELETE", _job_path(place), {"propagationPolicy": "Foreground"}, fine=(NOT_FOUND,))
+        send(target, "DELETE", _get_job_path(place), {"propagationPolicy": "Foreground"}, fine=(NOT_FOUND,))
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
-        return get(target, _job_path(place)) is None
+        return get(target, _get_job_path(place)) is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,25 +143,25 @@ class RepositoryKept(OfBackup):
     """Copy the repository before a later part of the fault changes it, and restore the copy on revert."""
 
     def _save(self, target: Target, place: str) -> str:
-        return _repository(target, place)
+        return _find_repository(target, place)
 
     def _inject(self, target: Target, _place: str, saved: str) -> None:
-        folder, kept = _folders(target, saved)
-        if not kept.exists():
+        folder, saved_copy = _get_repository_dirs(target, saved)
+        if not saved_copy.exists():
             partial = folder.with_suffix(".partial")
             shutil.rmtree(partial, ignore_errors=True)
             reach.lab(target).run(["cp", "--archive", folder, partial])
-            partial.rename(kept)
+            partial.rename(saved_copy)
 
     def _revert(self, target: Target, _place: str, saved: str) -> None:
-        folder, kept = _folders(target, saved)
+        folder, saved_copy = _get_repository_dirs(target, saved)
         shutil.rmtree(folder.with_suffix(".partial"), ignore_errors=True)
-        if kept.exists():
+        if saved_copy.exists():
             shutil.rmtree(folder, ignore_errors=True)
-            kept.rename(folder)
+            saved_copy.rename(folder)
 
     def _is_reverted(self, target: Target, _place: str, saved: str) -> bool:
-        return not _folders(target, saved)[1].exists()
+        return not _get_repository_dirs(target, saved)[1].exists()
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,10 +170,10 @@ class PacksDamaged(RepositoryKept):
 
     def _inject(self, target: Target, place: str, saved: str) -> None:
         super(PacksDamaged, self)._inject(target, place, saved)
-        folder, kept = _folders(target, saved)
-        for pack in kept.glob("data/*/*"):
+        folder, saved_copy = _get_repository_dirs(target, saved)
+        for pack in saved_copy.glob("data/*/*"):
             content = pack.read_bytes()
-            (folder / pack.relative_to(kept)).write_bytes(bytes([content[0] ^ 1]) + content[1:])
+            (folder / pack.relative_to(saved_copy)).write_bytes(bytes([content[0] ^ 1]) + content[1:])
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,27 +181,27 @@ class StoreFilled(OfBackup):
     """Put the repository on a file system that has no free space."""
 
     def _save(self, target: Target, place: str) -> str:
-        return f"{backup_store.DISK}/{_repository(target, place)}"
+        return f"{backup_store.DISK}/{_find_repository(target, place)}"
 
     def _inject(self, target: Target, _place: str, saved: str) -> None:
-        _on_store(target, _FILL, saved)
+        _run_on_store(target, _FILL_DISK_SCRIPT, saved)
 
     def _revert(self, target: Target, _place: str, saved: str) -> None:
-        _on_store(target, f'if {_MOUNTED}; then umount --lazy "$1"; fi', saved)
+        _run_on_store(target, f'if {_MOUNTED}; then umount --lazy "$1"; fi', saved)
 
     def _is_reverted(self, target: Target, _place: str, saved: str) -> bool:
-        return not _on_store(target, f"if {_MOUNTED}; then echo mounted; fi", saved)
+        return not _run_on_store(target, f"if {_MOUNTED}; then echo mounted; fi", saved)
 
 
-def _last_start(target: Target, cron_job: str) -> str | None:
+def _get_last_start(target: Target, cron_job: str) -> str | None:
     return part(get(target, cron_job) or {}, "status").get("lastScheduleTime")
 
 
-def _job_path(cron_job: str) -> str:
+def _get_job_path(cron_job: str) -> str:
     return f"{cron_job.replace('/cronjobs/', '/jobs/')}-fault"
 
 
-def _repository(target: Target, cron_job: str) -> str:
+def _find_repository(target: Target, cron_job: str) -> str:
     """Return the path of a CronJob's repository on the store's disk. Raises LookupError."""
     pod = part(get(target, cron_job) or {}, "spec", "jobTemplate", "spec", "template", "spec")
     for variable in (
@@ -211,17 +213,17 @@ def _repository(target: Target, cron_job: str) -> str:
     raise LookupError(f"{cron_job} has no repository at {backup_store.NAME}")
 
 
-def _folders(target: Target, repository: str) -> tuple[Path, Path]:
+def _get_repository_dirs(target: Target, repository: str) -> tuple[Path, Path]:
     """Return the local directories of the repository and of its saved copy."""
     folder = reach.lab(target).backup_storage / repository
     return folder, folder.with_suffix(".before-fault")
 
 
-def _on_store(target: Target, script: str, folder: str) -> str:
+def _run_on_store(target: Target, script: str, folder: str) -> str:
     """Run a script in the mount namespace of the backup store's machine. Raises OSError."""
     lab = reach.lab(target)
     for running in machine.running(lab.name):
         if running.host == backup_store.HOST:
-            enter = ("nsenter", f"--target={running.pid}", "--mount", "--pid")
-            return lab.run([*enter, "/bin/sh", "-euc", script, "store", folder])
+            nsenter_command = ("nsenter", f"--target={running.pid}", "--mount", "--pid")
+            return lab.run([*nsenter_command, "/bin/sh", "-euc", script, "store", folder])
     raise OSError(f"the machine {backup_store.HOST} is off")

@@ -34,8 +34,8 @@ class FaultKind(ABC):
         """Return why the fault cannot be injected into this target, or None. Changes nothing."""
         try:
             return self._why_not(target)
-        except LookupError as missing:
-            return str(missing)
+        except LookupError as error:
+            return str(error)
 
     def _why_not(self, target: Target, /) -> str | None:
         """Return why the fault is unavailable, or None. Raises LookupError if the affected object is missing."""
@@ -46,7 +46,7 @@ class FaultKind(ABC):
         saved = {place: self._save(target, place) for place in self._where(target)}
         if not saved:
             raise LookupError(f"{target.name} has nothing that {self} could change")
-        reconcilers = [found for place in saved for found in self._reconcilers(target, place)]
+        reconcilers = [reconciler for place in saved for reconciler in self._reconcilers(target, place)]
         return {"was": saved, "held": reconcilers}
 
     def inject(self, target: Target, memo: SavedState) -> None:
@@ -118,8 +118,8 @@ class Change(FaultKind):
         """Return whether the written value is in effect."""
         return True
 
-    def _same(self, one: Any, other: Any, /) -> bool:
-        return bool(one == other)
+    def _same(self, left: Any, right: Any, /) -> bool:
+        return bool(left == right)
 
     def _save(self, target: Target, place: str, /) -> Any:
         saved = self._read(target, place)

@@ -52,31 +52,31 @@ class OtherAuthority(OfCluster, Change):
         return None if acme.environment == "production" else "staging is already in use"
 
     def _objects(self, target: Target, _place: str) -> Iterable[str]:
-        return _issuer(target), _bundle(target)[0]
+        return _get_issuer_path(target), _locate_ca_bundle(target)[0]
 
     def _read(self, target: Target, _place: str) -> Json:
-        issuer = _issuer(target)
-        asked = reach.api(target).get(issuer, issuer) or {}
-        path, key = _bundle(target)
+        issuer = _get_issuer_path(target)
+        cluster_issuer = reach.api(target).get(issuer, issuer) or {}
+        path, key = _locate_ca_bundle(target)
         roots = (get(target, path) or {"data": {}})["data"].get(key, "")
-        return {"directory": asked["spec"]["acme"]["server"], "bundle": str(roots)}
+        return {"directory": cluster_issuer["spec"]["acme"]["server"], "bundle": str(roots)}
 
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
-        acme = _acme(target)
+        acme = _require_acme(target)
         roots = acme.staging.roots.read_text() if acme.staging.roots else ""
         return {"directory": acme.other.directory, "bundle": saved["bundle"] + roots}
 
     def _write(self, target: Target, _place: str, value: Json) -> None:
-        send(target, "PATCH", _issuer(target), {"spec": {"acme": {"server": value["directory"]}}})
-        path, key = _bundle(target)
+        send(target, "PATCH", _get_issuer_path(target), {"spec": {"acme": {"server": value["directory"]}}})
+        path, key = _locate_ca_bundle(target)
         send(target, "PATCH", path, {"data": {key: value["bundle"]}})
         # cert-manager issues a new certificate when the Secret is missing.
-        wanted = certificate(target, self.service)
-        forget(target, secret_path(wanted.namespace, wanted.secret))
+        resource = certificate(target, self.service)
+        forget(target, secret_path(resource.namespace, resource.secret))
 
     def _settled(self, target: Target, _place: str) -> bool:
-        wanted = certificate(target, self.service)
-        return _is_issued(target, wanted) and not _shows_other(target, wanted.names[0])
+        resource = certificate(target, self.service)
+        return _is_issued(target, resource) and not _shows_other(target, resource.names[0])
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,18 +96,23 @@ class UntrustedCertificate(FaultKind):
         return None if target.inventory.acme else _NO_ACME
 
     def _where(self, target: Target) -> Iterable[str]:
-        wanted = certificate(target, self.service)
-        return (secret_path(wanted.namespace, wanted.secret),)
+        resource = certificate(target, self.service)
+        return (secret_path(resource.namespace, resource.secret),)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
-        wanted = certificate(target, self.service)
-        names, days = list(wanted.names), -1 if self.expired else 90
-        shown, key = made(names, by=names[0] if self.expired else UNTRUSTED, days=days)
-        send(target, "PATCH", place, {"data": {"tls.crt": _encoded(shown), "tls.key": _encoded(key)}})
+        resource = certificate(target, self.service)
+        names, days = list(resource.names), -1 if self.expired else 90
+        certificate_pem, key = made(names, by=names[0] if self.expired else UNTRUSTED, days=days)
+        send(
+            target,
+            "PATCH",
+            place,
+            {"data": {"tls.crt": _encode_base64(certificate_pem), "tls.key": _encode_base64(key)}},
+        )
         if self.expired:
-            group = f"/apis/cert-manager.io/v1/namespaces/{wanted.namespace}/certificates"
-            late = {"status": {"renewalTime": LONG_AGO}}
-            send(target, "PATCH", f"{group}/{wanted.name}/status", late)
+            group = f"/apis/cert-manager.io/v1/namespaces/{resource.namespace}/certificates"
+            overdue_patch = {"status": {"renewalTime": LONG_AGO}}
+            send(target, "PATCH", f"{group}/{resource.name}/status", overdue_patch)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         if self._is_untrusted(target):
@@ -115,25 +120,29 @@ class UntrustedCertificate(FaultKind):
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         # cert-manager sets a new renewal time, so the original time cannot be compared.
-        wanted = certificate(target, self.service)
-        overdue = self.expired and wanted.renewal is not None and wanted.renewal <= datetime.now(tz=UTC)
-        return _is_issued(target, wanted) and not overdue and not self._is_untrusted(target)
+        resource = certificate(target, self.service)
+        overdue = self.expired and resource.renewal is not None and resource.renewal <= datetime.now(tz=UTC)
+        return _is_issued(target, resource) and not overdue and not self._is_untrusted(target)
 
     def _is_untrusted(self, target: Target) -> bool:
-        wanted = certificate(target, self.service)
-        found = cert_manager.stored(reach.api(target), wanted.namespace, wanted.secret)
-        if found is None:
+        resource = certificate(target, self.service)
+        stored_certificate = cert_manager.stored(reach.api(target), resource.namespace, resource.secret)
+        if stored_certificate is None:
             return False
-        return found.not_after < datetime.now(tz=UTC) if self.expired else UNTRUSTED in found.issuer
+        return (
+            stored_certificate.not_after < datetime.now(tz=UTC)
+            if self.expired
+            else UNTRUSTED in stored_certificate.issuer
+        )
 
 
 def certificate(target: Target, service: str) -> cert_manager.CertificateResource:
     """Return the Certificate for the host of an inventory service. Raises LookupError if there is none."""
     namespace = filled(target, f"{{services.{service}.namespace}}")
     host = filled(target, f"{{services.{service}.host}}")
-    for each in cert_manager.certificate_resources(reach.api(target), namespace):
-        if host in each.names:
-            return each
+    for resource in cert_manager.certificate_resources(reach.api(target), namespace):
+        if host in resource.names:
+            return resource
     raise LookupError(f"no Certificate in namespace {namespace} covers {host}")
 
 
@@ -146,7 +155,7 @@ def ending(authority: str) -> Callable[[Target, Path], None]:
     """Return a function that reissues a certificate file for three days. authority: a CA in the lab's PKI."""
 
     def sign(target: Target, file: Path) -> None:
-        file.write_bytes(_ending(target, authority, file.read_bytes()))
+        file.write_bytes(_reissue_expiring(target, authority, file.read_bytes()))
 
     return sign
 
@@ -155,18 +164,20 @@ def ending_in_kubeconfig(target: Target, file: Path) -> None:
     """Reissue the client certificate in a kubeconfig so that it expires in three days."""
     text = file.read_text()
     old = yaml.safe_load(text)["users"][0]["user"]["client-certificate-data"]
-    file.write_text(text.replace(old, _encoded(_ending(target, "shared/ca", base64.b64decode(old)))))
+    file.write_text(
+        text.replace(old, _encode_base64(_reissue_expiring(target, "shared/ca", base64.b64decode(old))))
+    )
 
 
-def _ending(target: Target, authority: str, pem: bytes) -> bytes:
+def _reissue_expiring(target: Target, authority: str, pem: bytes) -> bytes:
     """Return a certificate with the same subject, key and extensions, and three days left."""
     base, now = reach.lab(target).pki / authority, datetime.now(tz=UTC)
     old = x509.load_pem_x509_certificate(pem)
     signer = cast("CertificateIssuerPrivateKeyTypes", private_key(base.with_suffix(".key").read_bytes()))
     builder = x509.CertificateBuilder(old.issuer, old.subject, old.public_key(), old.serial_number + 1)
     builder = builder.not_valid_before(now - timedelta(days=1)).not_valid_after(now + timedelta(days=3))
-    for each in old.extensions:
-        builder = builder.add_extension(each.value, critical=each.critical)
+    for extension in old.extensions:
+        builder = builder.add_extension(extension.value, critical=extension.critical)
     return builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
 
 
@@ -197,40 +208,43 @@ def signed(
         .not_valid_after(ends)
     )
     if names:
-        alternatives = x509.SubjectAlternativeName([x509.DNSName(each) for each in names])
+        alternatives = x509.SubjectAlternativeName([x509.DNSName(hostname) for hostname in names])
         builder = builder.add_extension(alternatives, critical=False)
-    private = key.private_bytes(
+    key_pem = key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )
-    return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM), private
+    return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM), key_pem
 
 
 def _shows_other(target: Target, host: str) -> bool:
-    vip, roots = str(target.inventory.vips.ingress), _acme(target).other.roots
-    found = tls.handshake(target.vantages["workstation"], vip, _HTTPS, host, roots)
-    return isinstance(found, Handshake) and found.verified
+    vip, roots = str(target.inventory.vips.ingress), _require_acme(target).other.roots
+    handshake = tls.handshake(target.vantages["workstation"], vip, _HTTPS, host, roots)
+    return isinstance(handshake, Handshake) and handshake.verified
 
 
-def _is_issued(target: Target, wanted: cert_manager.CertificateResource) -> bool:
-    stored = cert_manager.stored(reach.api(target), wanted.namespace, wanted.secret)
-    return wanted.ready and stored is not None
+def _is_issued(target: Target, resource: cert_manager.CertificateResource) -> bool:
+    stored = cert_manager.stored(reach.api(target), resource.namespace, resource.secret)
+    return resource.ready and stored is not None
 
 
-def _bundle(target: Target) -> tuple[str, str]:
+def _locate_ca_bundle(target: Target) -> tuple[str, str]:
     """Return the API path and data key of the CA bundle ConfigMap in the test website's namespace."""
-    own = target.inventory.internal_ca
-    return f"{filled(target, beside('test-app', 'v1 configmaps'))}/{own.bundle}", own.bundle_key
+    internal_ca = target.inventory.internal_ca
+    return (
+        f"{filled(target, beside('test-app', 'v1 configmaps'))}/{internal_ca.bundle}",
+        internal_ca.bundle_key,
+    )
 
 
-def _acme(target: Target) -> Acme:
+def _require_acme(target: Target) -> Acme:
     if target.inventory.acme is None:
         raise LookupError(_NO_ACME)
     return target.inventory.acme
 
 
-def _issuer(target: Target) -> str:
-    return f"/apis/cert-manager.io/v1/clusterissuers/{_acme(target).issuer}"
+def _get_issuer_path(target: Target) -> str:
+    return f"/apis/cert-manager.io/v1/clusterissuers/{_require_acme(target).issuer}"
 
 
-def _encoded(content: bytes) -> str:
+def _encode_base64(content: bytes) -> str:
     return base64.b64encode(content).decode()

@@ -18,8 +18,8 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
 NAMESPACE = "{cilium namespace}"
-_SETTINGS = "/tmp/cilium/config-map"  # noqa: S108 - in the agent's pod
-_STARTED = Timeouts(within=420.0, every=2.0)
+_SETTINGS_DIR = "/tmp/cilium/config-map"  # noqa: S108 - in the agent's pod
+_STARTUP_TIMEOUTS = Timeouts(within=420.0, every=2.0)
 """The startup timeout is long because a Cilium agent compiles its datapath first."""
 
 
@@ -56,24 +56,26 @@ class AgentConfigured(Change):
 
     def _why_not(self, target: Target) -> str | None:
         return (
-            None if self._agent(target, hosts.one(target, self.on)) else f"the {self.on} has no ready agent"
+            None
+            if self._find_ready_agent(target, hosts.one(target, self.on))
+            else f"the {self.on} has no ready agent"
         )
 
     def _where(self, target: Target) -> Iterable[str]:
         return (hosts.one(target, self.on),)
 
-    def _agent(self, target: Target, node: str) -> kubernetes.Pod | None:
+    def _find_ready_agent(self, target: Target, node: str) -> kubernetes.Pod | None:
         pod = (agents(target).pods() or {}).get(node)
         return pod if pod and pod.ready else None
 
     def _read(self, target: Target, place: str) -> str | None:
         """Return the value that the agent started with, or None if the agent is not ready."""
-        if (pod := self._agent(target, place)) is None:
+        if (pod := self._find_ready_agent(target, place)) is None:
             return None
         return (
             agents(target)
             .enter(pod.namespace, pod.name, CONTAINER)
-            .run(["cat", f"{_SETTINGS}/{self.key}"])
+            .run(["cat", f"{_SETTINGS_DIR}/{self.key}"])
             .stdout.strip()
         )
 
@@ -94,19 +96,19 @@ class AgentConfigured(Change):
             send(target, "POST", collection, {**override, "spec": spec}, fine=(CONFLICT,))
         else:
             send(target, "DELETE", f"{collection}/{name}", None, fine=(NOT_FOUND,))
-        if self._read(target, place) != value and (old := (agents(target).pods() or {}).get(place)):
+        if self._read(target, place) != value and (old_pod := (agents(target).pods() or {}).get(place)):
             send(
                 target,
                 "DELETE",
-                f"/api/v1/namespaces/{old.namespace}/pods/{old.name}",
+                f"/api/v1/namespaces/{old_pod.namespace}/pods/{old_pod.name}",
                 None,
                 fine=(NOT_FOUND,),
             )
         eventually(
-            lambda: self._agent(target, place),
+            lambda: self._find_ready_agent(target, place),
             bool,
             expected=f"the agent on {place} is ready",
-            timeouts=_STARTED,
+            timeouts=_STARTUP_TIMEOUTS,
         )
 
 
@@ -127,7 +129,7 @@ class EndpointRemoved(FaultKind):
             lambda: [pod.name for pod in kubernetes.pods(reach.api(target), namespace) if pod.ready],
             lambda ready: self.pod in ready,
             expected=f"the pod {self.pod} is ready",
-            timeouts=_STARTED,
+            timeouts=_STARTUP_TIMEOUTS,
         )
         if get(target, path):
             send(target, "DELETE", path, None, fine=(NOT_FOUND,))

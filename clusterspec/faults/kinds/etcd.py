@@ -17,15 +17,17 @@ class MemberAdded(FaultKind):
     """Add an etcd member that never starts, which raises the quorum by one."""
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
-        if not _never_started(target):
-            _etcdctl(target, "member", "add", "absent", filled(target, "--peer-urls=https://{spare}:2380"))
+        if not _list_unstarted_members(target):
+            _run_etcdctl(
+                target, "member", "add", "absent", filled(target, "--peer-urls=https://{spare}:2380")
+            )
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
-        for member in _never_started(target):
-            _etcdctl(target, "member", "remove", member)
+        for member in _list_unstarted_members(target):
+            _run_etcdctl(target, "member", "remove", member)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return not _never_started(target)
+        return not _list_unstarted_members(target)
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +38,7 @@ class AlarmsDisarmed(FaultKind):
         pass
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
-        _etcdctl(target, "alarm", "disarm")
+        _run_etcdctl(target, "alarm", "disarm")
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return not alarms(target)
@@ -44,34 +46,36 @@ class AlarmsDisarmed(FaultKind):
 
 def alarms(target: Target) -> str:
     """Return the alarms of all members, one per line. Raises OSError if the first member does not answer."""
-    return _etcdctl(target, "alarm", "list").strip()
+    return _run_etcdctl(target, "alarm", "list").strip()
 
 
 def has_low_quota(target: Target, node: str) -> bool:
     """Return whether the etcd member on a node responds and has a quota below 1 GiB."""
     lab = reach.lab(target)
     pki = lab.root(lab.controlplanes[0].name) / "etc/kubernetes/pki/etcd"
-    files = Certificates(*(pki / name for name in _FILES.values()))
-    found = status(
+    files = Certificates(*(pki / name for name in _TLS_FILES.values()))
+    member_status = status(
         target.vantages["workstation"], endpoint(hosts.address(target, hosts.one(target, node))), files
     )
-    return isinstance(found, Status) and 0 < found.quota_bytes < 2**30
+    return isinstance(member_status, Status) and 0 < member_status.quota_bytes < 2**30
 
 
-def _never_started(target: Target) -> list[str]:
+def _list_unstarted_members(target: Target) -> list[str]:
     """Return the IDs of members that never started and therefore have no name."""
-    found = json.loads(_etcdctl(target, "member", "list", "--write-out=json"))["members"]
-    return [f"{each['ID']:x}" for each in found if not each.get("name")]
+    members = json.loads(_run_etcdctl(target, "member", "list", "--write-out=json"))["members"]
+    return [f"{member['ID']:x}" for member in members if not member.get("name")]
 
 
-def _etcdctl(target: Target, *argv: str) -> str:
+def _run_etcdctl(target: Target, *argv: str) -> str:
     """Run etcdctl against the member of the first control-plane node. Raises OSError with its output."""
     lab = reach.lab(target)
-    first = lab.controlplanes[0]
-    pki = lab.root(first.name) / "etc/kubernetes/pki/etcd"
-    files = (f"--{option}={pki / name}" for option, name in _FILES.items())
+    first_node = lab.controlplanes[0]
+    pki = lab.root(first_node.name) / "etc/kubernetes/pki/etcd"
+    files = (f"--{option}={pki / name}" for option, name in _TLS_FILES.items())
     program = str(lab.artifacts.bin / "etcdctl")
-    return reach.within(target, first.name, program, f"--endpoints={endpoint(first.address)}", *files, *argv)
+    return reach.within(
+        target, first_node.name, program, f"--endpoints={endpoint(first_node.address)}", *files, *argv
+    )
 
 
-_FILES = {"cacert": "ca.crt", "cert": "healthcheck-client.crt", "key": "healthcheck-client.key"}
+_TLS_FILES = {"cacert": "ca.crt", "cert": "healthcheck-client.crt", "key": "healthcheck-client.key"}

@@ -24,9 +24,9 @@ from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Target
 
 LAYER_00, OPERATOR, HYPERVISOR = "layer 00", "the operator's files", "the hypervisor's disks"
-_KEPT = ".before-fault"
-_ELECTED = ("kube-controller-manager", "kube-scheduler")
-_API_BACK = Timeouts(within=60.0, every=0.25)
+_BACKUP_SUFFIX = ".before-fault"
+_LEADER_ELECTED_COMPONENTS = ("kube-controller-manager", "kube-scheduler")
+_API_RESTART_TIMEOUTS = Timeouts(within=60.0, every=0.25)
 Pairs = tuple[tuple[str, str], ...]
 
 
@@ -60,29 +60,29 @@ class FileChanged(FaultKind):
     def _save(self, target: Target, host: str) -> str:
         file = self._files(target, host)[0]
         text = file.read_text()
-        for pattern, _ in self._pairs(target, host):
+        for pattern, _ in self._expand_changes(target, host):
             if not re.search(pattern, text):
                 raise LookupError(f"{file} of {host} contains no match of {pattern!r}")
         return filled(target, self.restarts)
 
     def _inject(self, target: Target, host: str, program: str) -> None:
         for file in self._files(target, host):
-            change(file, partial(_replaced, self._pairs(target, host)))
+            change(file, partial(_apply_replacements, self._expand_changes(target, host)))
         _restart(target, host, program, api=self.api)
 
     def _revert(self, target: Target, host: str, program: str) -> None:
         put_back(target, host, program, self._files(target, host), api=self.api)
 
     def _is_reverted(self, target: Target, host: str, program: str) -> bool:
-        back = not any(map(is_kept, self._files(target, host)))
-        return back and (not program or reach.runs(target, host, program))
+        is_restored = not any(map(is_kept, self._files(target, host)))
+        return is_restored and (not program or reach.runs(target, host, program))
 
     def _files(self, target: Target, host: str) -> list[Path]:
         root = reach.lab(target).root(host)
-        first, *more = (root / filled(target, path).lstrip("/") for path in self.paths)
-        return [first, *(file for file in more if file.parent.exists())]
+        first, *others = (root / filled(target, path).lstrip("/") for path in self.paths)
+        return [first, *(file for file in others if file.parent.exists())]
 
-    def _pairs(self, target: Target, host: str) -> Pairs:
+    def _expand_changes(self, target: Target, host: str) -> Pairs:
         return tuple(
             (filled(target, old, on=host, escaped=True), filled(target, new, on=host))
             for old, new in self.changes
@@ -118,13 +118,13 @@ class FileMade(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         if (lab := reach.lab_of(target)) is None:
             return reach.NO_MACHINES
-        lacks = self.on == LAYER_00 and not (lab.persistent / self.path).exists()
-        return f"{LAYER_00} has no {self.path}" if lacks else None
+        is_missing = self.on == LAYER_00 and not (lab.persistent / self.path).exists()
+        return f"{LAYER_00} has no {self.path}" if is_missing else None
 
     def _where(self, target: Target) -> Iterable[str]:
         lab = reach.lab(target)
-        own = {LAYER_00: lab.persistent, OPERATOR: lab.state, HYPERVISOR: lab.workspace / "disks"}
-        root = own.get(self.on) or lab.root(hosts.one(target, self.on))
+        roots = {LAYER_00: lab.persistent, OPERATOR: lab.state, HYPERVISOR: lab.workspace / "disks"}
+        root = roots.get(self.on) or lab.root(hosts.one(target, self.on))
         return (str(root / self.path),)
 
     def _save(self, _target: Target, file: str) -> bool:
@@ -168,40 +168,40 @@ def keep(file: Path) -> None:
     """Back up a file unless a backup already exists."""
     if not is_kept(file):
         # Renamed only when complete: a partial copy must not count as the original.
-        half = _kept(file).with_suffix(".part")
-        shutil.copy2(file, half)
-        half.replace(_kept(file))
+        temporary_file = _get_backup_path(file).with_suffix(".part")
+        shutil.copy2(file, temporary_file)
+        temporary_file.replace(_get_backup_path(file))
 
 
 def change(file: Path, how: Callable[[str], str]) -> None:
     """Back up a file and write the transformed text; idempotent."""
     keep(file)
-    half = file.with_name(f"{file.name}.changed")
-    shutil.copy2(_kept(file), half)
-    half.write_text(how(_kept(file).read_text()))
-    half.replace(file)
+    temporary_file = file.with_name(f"{file.name}.changed")
+    shutil.copy2(_get_backup_path(file), temporary_file)
+    temporary_file.write_text(how(_get_backup_path(file).read_text()))
+    temporary_file.replace(file)
 
 
 def restore(file: Path) -> None:
     """Restore a file from its backup, and keep the backup."""
     if is_kept(file):
-        half = file.with_name(f"{file.name}.restored")
-        shutil.copy2(_kept(file), half)
-        half.replace(file)
+        temporary_file = file.with_name(f"{file.name}.restored")
+        shutil.copy2(_get_backup_path(file), temporary_file)
+        temporary_file.replace(file)
 
 
 def forget(file: Path) -> None:
     """Delete a file's backup."""
-    _kept(file).unlink(missing_ok=True)
+    _get_backup_path(file).unlink(missing_ok=True)
 
 
 def is_kept(file: Path) -> bool:
     """Return whether a file has a backup, which means that it has not been fully restored yet."""
-    return _kept(file).exists()
+    return _get_backup_path(file).exists()
 
 
-def _kept(file: Path) -> Path:
-    return file.with_name(file.name + _KEPT)
+def _get_backup_path(file: Path) -> Path:
+    return file.with_name(file.name + _BACKUP_SUFFIX)
 
 
 def _restart(target: Target, host: str, program: str, *, api: bool = False) -> None:
@@ -220,18 +220,20 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
             _restart(target, host, "kubelet")
             # The watches of these components back off for up to a minute, during which the controller manager
             # considers every node lost.
-            for each in _ELECTED:
-                _restart(target, host, each)
+            for component in _LEADER_ELECTED_COMPONENTS:
+                _restart(target, host, component)
             _await_leaders(target)
 
 
 def _await_leaders(target: Target) -> None:
     api, since = reach.api(target), datetime.now(UTC)
     eventually(
-        lambda: [leadership.of(api, each) for each in _ELECTED],
-        lambda found: all(one and one.holder and one.renewed and one.renewed > since for one in found),
+        lambda: [leadership.of(api, component) for component in _LEADER_ELECTED_COMPONENTS],
+        lambda leases: all(
+            lease and lease.holder and lease.renewed and lease.renewed > since for lease in leases
+        ),
         expected="the controller manager and the scheduler have leaders again",
-        timeouts=_API_BACK,
+        timeouts=_API_RESTART_TIMEOUTS,
     )
 
 
@@ -241,11 +243,11 @@ def _await_api(target: Target, host: str) -> None:
         lambda: api_health(workstation, target.kubeconfig, address, timeout=2.0),
         lambda health: health.answering,
         expected=f"the API server on {host} responds again",
-        timeouts=_API_BACK,
+        timeouts=_API_RESTART_TIMEOUTS,
     )
 
 
-def _replaced(pairs: Pairs, text: str) -> str:
-    for pattern, becomes in pairs:
-        text = re.sub(pattern, becomes, text)
+def _apply_replacements(pairs: Pairs, text: str) -> str:
+    for pattern, replacement in pairs:
+        text = re.sub(pattern, replacement, text)
     return text

@@ -17,7 +17,7 @@ from clusterspec.provisioning import git_repository
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
-_APPLIED = Timeouts(within=90.0, every=1.0)
+_APPLY_TIMEOUTS = Timeouts(within=90.0, every=1.0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,13 +42,15 @@ class BranchPushed(FaultKind):
         if gitops is None or not gitops.writable:
             return "the inventory does not allow pushes (gitops.writable)"
         try:
-            return f"the branch {self.branch} exists already" if self._exists(target) else None
-        except LeftOut as missing:
-            return str(missing)
+            return f"the branch {self.branch} exists already" if self._has_branch(target) else None
+        except LeftOut as error:
+            return str(error)
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
         if gate := self.after:
-            eventually(lambda: gate.observe(target), gate.until, expected=gate.expected, timeouts=_APPLIED)
+            eventually(
+                lambda: gate.observe(target), gate.until, expected=gate.expected, timeouts=_APPLY_TIMEOUTS
+            )
         files = {path: filled(target, text) for path, text in self.files.items()}
         with ExitStack() as stack:
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
@@ -60,9 +62,9 @@ class BranchPushed(FaultKind):
             git_repository.remove(target.vantages["workstation"], remote, self.branch)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return not self._exists(target)
+        return not self._has_branch(target)
 
-    def _exists(self, target: Target) -> bool:
+    def _has_branch(self, target: Target) -> bool:
         with ExitStack() as stack:
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
             return bool(git.branches(target.vantages["workstation"], remote, self.branch))
@@ -80,19 +82,19 @@ class TextCommitted(Change):
         return (filled(target, self.path),)
 
     def _read(self, target: Target, place: str) -> str:
-        with _branch(target) as branch:
+        with _open_branch(target) as branch:
             return git_repository.read(*branch, place)[place]
 
     def _alter(self, _target: Target, _place: str, saved: str) -> str:
         return saved.replace(self.text, self.by)
 
     def _write(self, target: Target, place: str, value: str) -> None:
-        with _branch(target) as branch:
+        with _open_branch(target) as branch:
             git_repository.edit(*branch, place, lambda _: value)
 
 
 @contextmanager
-def _branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
+def _open_branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
     with ExitStack() as stack:
         remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
         yield target.vantages["workstation"], remote, filled(target, "{gitops.branch}")

@@ -13,7 +13,7 @@ from clusterspec.probes.nameservers import dns
 from clusterspec.provisioning.lab.variants.gateway import hosted_zone, layout
 from clusterspec.provisioning.target import Target
 
-_KEY = kubernetes.secret_path(hosted_zone.KEY_NAMESPACE, hosted_zone.KEY_SECRET)
+_TSIG_SECRET_PATH = kubernetes.secret_path(hosted_zone.KEY_NAMESPACE, hosted_zone.KEY_SECRET)
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ class RecordChanged(Change):
         return frozenset({f"{self.type} of {self.name}"})
 
     def _why_not(self, target: Target) -> str | None:
-        return None if kubernetes.get(target, _KEY) else f"{_KEY} does not exist"
+        return None if kubernetes.get(target, _TSIG_SECRET_PATH) else f"{_TSIG_SECRET_PATH} does not exist"
 
     def _read(self, target: Target, _place: str) -> list[str]:
         answer = dns.query(target.vantages["workstation"], layout.HOSTER_ADDRESS, self.name, self.type)
@@ -48,7 +48,7 @@ class RecordChanged(Change):
         return [self.content]
 
     def _write(self, target: Target, _place: str, value: list[str]) -> None:
-        encoded = (kubernetes.get(target, _KEY) or {})["data"]["key"]
+        encoded = (kubernetes.get(target, _TSIG_SECRET_PATH) or {})["data"]["key"]
         key = tsig.Key(hosted_zone.KEY_NAME, base64.b64decode(encoded).decode(), tsig.HMAC_SHA256)
         change = update.UpdateMessage(self.zone, keyring=key)
         change.delete(self.label, self.type)

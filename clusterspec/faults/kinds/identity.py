@@ -43,82 +43,84 @@ class ProviderChanged(Change):
     settings: Mapping[str, Any]
 
     def _why_not(self, target: Target) -> str | None:
-        word, *name = self.of.split()
-        return why_not(target, name[0] if word in {"client", "secret"} else "")
+        resource_type, *name = self.of.split()
+        return why_not(target, name[0] if resource_type in {"client", "secret"} else "")
 
     def _read(self, target: Target, _place: str) -> JsonObject:
-        return inverse(self._now(keycloak(target), target), self.settings)
+        return inverse(self._fetch_resource(keycloak(target), target), self.settings)
 
     def _alter(self, _target: Target, _place: str, _saved: JsonObject) -> JsonObject:
         return dict(self.settings)
 
     def _write(self, target: Target, _place: str, value: JsonObject) -> None:
-        known = keycloak(target)
-        word, *name = self.of.split()
-        if word == "realm":
-            known.put_realm(value)
-        elif word == "client":
+        admin = keycloak(target)
+        resource_type, *name = self.of.split()
+        if resource_type == "realm":
+            admin.put_realm(value)
+        elif resource_type == "client":
             # Keycloak deletes attributes that are set to an empty string.
-            attributes = {key: each or "" for key, each in part(value, "attributes").items()}
-            known.put_client({"clientId": _client_id(target, *name), **value, "attributes": attributes})
-        elif word == "secret":
-            drawn = Secret("another client secret", secrets.token_urlsafe(32))
-            chosen = _kept(target, *name) if value["is_kept"] else drawn
-            known.put_client({"clientId": _client_id(target, *name), "secret": chosen})
-        elif word == "mapper":
-            mapper = merged(self._now(known, target), value)
-            known.put_scope({"name": name[0], "protocolMappers": [mapper]})
+            attributes = {key: attribute or "" for key, attribute in part(value, "attributes").items()}
+            admin.put_client({"clientId": _get_client_id(target, *name), **value, "attributes": attributes})
+        elif resource_type == "secret":
+            random_secret = Secret("another client secret", secrets.token_urlsafe(32))
+            client_secret = _read_synced_client_secret(target, *name) if value["is_kept"] else random_secret
+            admin.put_client({"clientId": _get_client_id(target, *name), "secret": client_secret})
+        elif resource_type == "mapper":
+            mapper = merged(self._fetch_resource(admin, target), value)
+            admin.put_scope({"name": name[0], "protocolMappers": [mapper]})
         else:
-            path = f"/authentication/flows/{(known.realm() or {})['browserFlow']}/executions".replace(
+            path = f"/authentication/flows/{(admin.realm() or {})['browserFlow']}/executions".replace(
                 " ", "%20"
             )
-            known.call("PUT", path, merged(self._now(known, target), value))
+            admin.call("PUT", path, merged(self._fetch_resource(admin, target), value))
 
     def _revert(self, target: Target, place: str, saved: JsonObject) -> None:
         self._write(target, place, saved)
         # Keycloak generates a fallback key for an algorithm that has no key, and never deletes it.
         if algorithm := part(dict(self.settings), "attributes").get("id.token.signed.response.alg"):
-            known = keycloak(target)
-            for each in known.call("GET", "/components", name=f"fallback-{algorithm}"):
-                known.call("DELETE", f"/components/{each['id']}")
+            admin = keycloak(target)
+            for component in admin.call("GET", "/components", name=f"fallback-{algorithm}"):
+                admin.call("DELETE", f"/components/{component['id']}")
 
-    def _now(self, known: Keycloak, target: Target) -> JsonObject:
-        word, *name = self.of.split()
-        if word == "realm":
-            return known.realm() or {}
-        if word == "client":
-            found = known.client(_client_id(target, *name)) or {}
+    def _fetch_resource(self, admin: Keycloak, target: Target) -> JsonObject:
+        resource_type, *name = self.of.split()
+        if resource_type == "realm":
+            return admin.realm() or {}
+        if resource_type == "client":
+            resource = admin.client(_get_client_id(target, *name)) or {}
             return {
-                **found,
-                "attributes": {key: each or None for key, each in part(found, "attributes").items()},
+                **resource,
+                "attributes": {
+                    key: attribute or None for key, attribute in part(resource, "attributes").items()
+                },
             }
-        if word == "secret":
-            now = known.client_secret(_client_id(target, *name))
-            return {"is_kept": now.reveal() == _kept(target, *name).reveal()}
-        if word == "mapper":
+        if resource_type == "secret":
+            current_secret = admin.client_secret(_get_client_id(target, *name))
+            return {"is_kept": current_secret.reveal() == _read_synced_client_secret(target, *name).reveal()}
+        if resource_type == "mapper":
             scope, mapper = name
-            every = parts(known.scope(scope) or {}, "protocolMappers")
-            found = next((each for each in every if each["name"] == mapper), None)
+            mappers = parts(admin.scope(scope) or {}, "protocolMappers")
+            resource = next((candidate for candidate in mappers if candidate["name"] == mapper), None)
         else:
-            found = next((each for each in steps(known) if named(each) == name[0]), None)
-        if found is None:
+            resource = next((step for step in steps(admin) if named(step) == name[0]), None)
+        if resource is None:
             raise OSError(f"the provider has no {self.of}")
-        return found
+        return resource
 
 
 def keycloak(target: Target) -> Keycloak:
     """Return a Keycloak admin client for the public hostname. Raises OSError for any other provider."""
     inventory = target.inventory
-    known = credential(target, "identity-admin")
-    found = administration(inventory, target.vantages["internet"], known, inventory.public_roots)
-    if not isinstance(found, Keycloak):
+    admin_credential = credential(target, "identity-admin")
+    admin = administration(inventory, target.vantages["internet"], admin_credential, inventory.public_roots)
+    if not isinstance(admin, Keycloak):
         raise OSError("fault injection supports only Keycloak as the identity provider")
-    return found
+    return admin
 
 
-def steps(known: Keycloak) -> list[JsonObject]:
+def steps(admin: Keycloak) -> list[JsonObject]:
     """Return the steps of the browser login flow."""
-    return executions(known, str((known.realm() or {}).get("browserFlow")))
+    return executions(admin, str((admin.realm() or {}).get("browserFlow")))
 
 
 def named(step: JsonObject) -> str:
@@ -145,19 +147,19 @@ def why_not(target: Target, party: str = "") -> str | None:
     return None if reach.lab_of(target) else reach.NO_MACHINES
 
 
-def _client_id(target: Target, party: str) -> str:
+def _get_client_id(target: Target, party: str) -> str:
     return target.inventory.relying_parties[party].client_id
 
 
-def _kept(target: Target, party: str) -> Secret:
+def _read_synced_client_secret(target: Target, party: str) -> Secret:
     """Return a relying party's client secret as synced from Vault."""
     return credential(target, f"{party}-client")
 
 
 def credential(target: Target, name: str) -> Secret:
     """Return an inventory credential that is stored in a Kubernetes Secret. Raises OSError."""
-    known = target.inventory.credentials.get(name)
-    credential = known and known.kubernetes_secret
-    if credential is None:
+    source = target.inventory.credentials.get(name)
+    reference = source and source.kubernetes_secret
+    if reference is None:
         raise OSError(f"credential {name} is not stored in a Kubernetes Secret")
-    return secret(target, credential.namespace, credential.name, credential.key)
+    return secret(target, reference.namespace, reference.name, reference.key)

@@ -38,18 +38,18 @@ class ProxyStarted(FaultKind):
         lab = reach.lab(target)
         if proxies(lab.name):
             return
-        space = network.NETNS / network.namespace(lab.name, _HOST)
-        words = (GATEWAY_TAILNET, str(self.port), saved, str(self.linger))
+        netns = network.NETNS / network.namespace(lab.name, _HOST)
+        arguments = (GATEWAY_TAILNET, str(self.port), saved, str(self.linger))
         # Detach the proxy so that it keeps running if this process is killed.
         subprocess.run(
             [
                 "setsid",
                 "--fork",
                 "nsenter",
-                f"--net={space}",
+                f"--net={netns}",
                 sys.executable,
                 intercepting_proxy.__file__,
-                *words,
+                *arguments,
             ],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
@@ -71,9 +71,9 @@ class ProxyStarted(FaultKind):
 def proxies(lab: str) -> list[int]:
     """Return the PIDs of the lab's running proxies."""
     program = str(intercepting_proxy.__file__).encode()
-    running: list[int] = []
+    pids: list[int] = []
     for pid in machine.processes(lab):
         with contextlib.suppress(OSError):
             if program in Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0"):
-                running.append(pid)
-    return running
+                pids.append(pid)
+    return pids

@@ -24,14 +24,14 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.target import Target
 
-_MERGE = "application/merge-patch+json"
-_OWN = ("name", "namespace", "labels", "annotations")
+_MERGE_PATCH_TYPE = "application/merge-patch+json"
+_USER_METADATA_KEYS = ("name", "namespace", "labels", "annotations")
 _OK = range(200, 300)
 NOT_FOUND, CONFLICT = 404, 409
-_RESTARTED = "clusterspec/restarted-for"
-_RUNS = Timeouts(within=90.0, every=0.5)
-_EVERY = "/*"
-_HELD = f"kustomize.{GROUP}/reconcile"
+_RESTART_ANNOTATION = "clusterspec/restarted-for"
+_ROLLOUT_TIMEOUTS = Timeouts(within=90.0, every=0.5)
+_WILDCARD_SUFFIX = "/*"
+_RECONCILE_ANNOTATION = f"kustomize.{GROUP}/reconcile"
 """The annotation that disables Flux reconciliation for an object."""
 
 
@@ -46,14 +46,18 @@ class OfCluster(FaultKind):
 
     def _reconcilers(self, target: Target, place: str) -> Iterable[str]:
         """Return the paths of the affected objects that Flux manages."""
-        found = {path: get(target, path) or {} for path in self._objects(target, place)}
-        return [path for path, one in found.items() if OWNER in part(one, "metadata", "labels")]
+        objects_by_path = {path: get(target, path) or {} for path in self._objects(target, place)}
+        return [
+            path
+            for path, manifest in objects_by_path.items()
+            if OWNER in part(manifest, "metadata", "labels")
+        ]
 
     def _hold_off(self, target: Target, reconciler: str) -> None:
-        send(target, "PATCH", reconciler, _held("disabled"))
+        send(target, "PATCH", reconciler, _build_reconcile_patch("disabled"))
 
     def _release(self, target: Target, reconciler: str) -> None:
-        send(target, "PATCH", reconciler, _held(None), fine=(NOT_FOUND,))
+        send(target, "PATCH", reconciler, _build_reconcile_patch(None), fine=(NOT_FOUND,))
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,33 +85,35 @@ class ObjectChanged(OfCluster):
         return frozenset(f"{self.on}: {path}" for path in (self.path, self.rolls) if path)
 
     def _why_not(self, target: Target) -> str | None:
-        where = self._where(target)
-        if not where:
+        paths = self._where(target)
+        if not paths:
             return f"{self.path} would not change"
-        return next((f"{place} does not exist" for place in where if get(target, place) is None), None)
+        return next((f"{place} does not exist" for place in paths if get(target, place) is None), None)
 
     def _where(self, target: Target) -> Sequence[str]:
         path = filled(target, self.path, on=hosts.one(target, self.on) if self.on else "")
-        if not path.endswith(_EVERY):
+        if not path.endswith(_WILDCARD_SUFFIX):
             return (path,)
-        collection = path.removesuffix(_EVERY)
-        found = reach.api(target).list(collection, collection)
-        changed = [each for each in found if not holds(each, resolved(target, each, self.patch))]
-        return [f"{collection}/{each['metadata']['name']}" for each in changed]
+        collection = path.removesuffix(_WILDCARD_SUFFIX)
+        manifests = reach.api(target).list(collection, collection)
+        changed = [
+            manifest for manifest in manifests if not holds(manifest, resolved(target, manifest, self.patch))
+        ]
+        return [f"{collection}/{manifest['metadata']['name']}" for manifest in changed]
 
     def _save(self, target: Target, place: str) -> Json:
-        found = get(target, place)
-        if found is None:
+        manifest = get(target, place)
+        if manifest is None:
             raise LookupError(f"{place} does not exist")
-        patch = resolved(target, found, self.patch)
-        if holds(found, patch):
+        patch = resolved(target, manifest, self.patch)
+        if holds(manifest, patch):
             raise LookupError(f"{place} would not change")
-        saved = {"patch": patch, "restore": inverse(found, patch)}
-        return {**saved, "original": original(found)} if self.anew else saved
+        saved = {"patch": patch, "restore": inverse(manifest, patch)}
+        return {**saved, "original": original(manifest)} if self.anew else saved
 
     def _inject(self, target: Target, place: str, saved: Json) -> None:
         if self.anew:
-            _replace(target, place, merged(saved["original"], saved["patch"]))
+            _recreate_object(target, place, merged(saved["original"], saved["patch"]))
         else:
             send(target, "PATCH", place, saved["patch"])
         self._roll(target, place.rpartition("/")[2])
@@ -118,13 +124,13 @@ class ObjectChanged(OfCluster):
         if not self.anew:
             send(target, "PATCH", place, saved["restore"])
         elif not self._is_reverted(target, place, saved):
-            _replace(target, place, saved["original"])
+            _recreate_object(target, place, saved["original"])
         self._roll(target, None)
 
     def _is_reverted(self, target: Target, place: str, saved: Json) -> bool:
-        found = get(target, place)
-        same = found is not None and holds(found, saved["restore"]) and settled(found)
-        return same and (not self.rolls or is_settled(target, filled(target, self.rolls)))
+        manifest = get(target, place)
+        is_restored = manifest is not None and holds(manifest, saved["restore"]) and settled(manifest)
+        return is_restored and (not self.rolls or is_settled(target, filled(target, self.rolls)))
 
     def _roll(self, target: Target, why: str | None) -> None:
         if self.rolls:
@@ -160,15 +166,15 @@ class ObjectAdded(FaultKind):
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         collection = place.rpartition("/")[0] + (f"?fieldManager={self.by}" if self.by else "")
         if self.new_kind:
-            served = Timeouts(within=30.0, every=0.2)
+            timeouts = Timeouts(within=30.0, every=0.2)
             eventually(
-                lambda: get(target, collection), bool, expected=f"{collection} is served", timeouts=served
+                lambda: get(target, collection), bool, expected=f"{collection} is served", timeouts=timeouts
             )
         send(target, "POST", collection, filled_in(target, self.manifest), fine=(CONFLICT,))
-        then = filled_in(target, self.then)
-        if then and not holds(get(target, place) or {}, then):
+        followup_patch = filled_in(target, self.then)
+        if followup_patch and not holds(get(target, place) or {}, followup_patch):
             _await_rollout(target, place)
-            send(target, "PATCH", place, then)
+            send(target, "PATCH", place, followup_patch)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         send(target, "DELETE", place, None, fine=(NOT_FOUND,))
@@ -183,8 +189,8 @@ class ObjectAdded(FaultKind):
         if not labels:
             return ()
         namespace = place.partition("/namespaces/")[2].partition("/")[0]
-        chosen = ",".join(f"{key}={value}" for key, value in labels.items())
-        return reach.api(target).list("pods", f"/api/v1/namespaces/{namespace}/pods", labelSelector=chosen)
+        selector = ",".join(f"{key}={value}" for key, value in labels.items())
+        return reach.api(target).list("pods", f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector)
 
 
 @dataclass(frozen=True, slots=True)
@@ -227,8 +233,8 @@ class ObjectRemoved(ExistingObject):
         restart(target, filled(target, self.rolls), None)
 
     def _is_reverted(self, target: Target, place: str, _saved: Json) -> bool:
-        there = all(get(target, path) is not None for path in (place, filled(target, self.made)))
-        return there and is_settled(target, filled(target, self.rolls))
+        all_exist = all(get(target, path) is not None for path in (place, filled(target, self.made)))
+        return all_exist and is_settled(target, filled(target, self.rolls))
 
 
 @dataclass(frozen=True, slots=True)
@@ -262,8 +268,8 @@ def scaled_down(service: str) -> ObjectChanged:
 
 def environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
     """Return a fault kind that sets environment variables in a Deployment. Secret references are kept."""
-    wanted = Also(tuple({"name": name, "value": value} for name, value in variables.items()))
-    return ObjectChanged(path, {"spec": {"template": {"spec": {"containers": {EACH: {"env": wanted}}}}}})
+    env_patch = Also(tuple({"name": name, "value": value} for name, value in variables.items()))
+    return ObjectChanged(path, {"spec": {"template": {"spec": {"containers": {EACH: {"env": env_patch}}}}}})
 
 
 @dataclass(frozen=True, slots=True)
@@ -297,21 +303,21 @@ def unstarted(name: str, container: Json, replicas: int = 0) -> Json:
     }
 
 
-def settled(found: Mapping[str, Any]) -> bool:
+def settled(manifest: Mapping[str, Any]) -> bool:
     """Return whether a workload has rolled out or a HelmRelease is reconciled. True for other objects."""
-    status, spec = found.get("status", {}), found.get("spec", {})
+    status, spec = manifest.get("status", {}), manifest.get("spec", {})
     if "desiredNumberScheduled" in status:
-        return RolloutStatus("DaemonSet", dict(found)).is_complete
+        return RolloutStatus("DaemonSet", dict(manifest)).is_complete
     if "template" in spec and "replicas" in spec:
-        return RolloutStatus("Deployment", dict(found)).is_complete
-    is_reconciled = "template" in spec or found.get("kind") == "HelmRelease"
-    return not is_reconciled or is_observed(dict(found))
+        return RolloutStatus("Deployment", dict(manifest)).is_complete
+    is_reconciled = "template" in spec or manifest.get("kind") == "HelmRelease"
+    return not is_reconciled or is_observed(dict(manifest))
 
 
 def is_settled(target: Target, path: str) -> bool:
     """Return whether an object exists and has no pending rollout."""
-    found = get(target, path)
-    return found is not None and settled(found)
+    manifest = get(target, path)
+    return manifest is not None and settled(manifest)
 
 
 def get(target: Target, path: str) -> Json | None:
@@ -324,28 +330,28 @@ def send(target: Target, method: str, path: str, body: Json | None, *, fine: tup
 
     fine: HTTP error statuses to ignore.
     """
-    kind = _MERGE if method == "PATCH" else "application/json"
+    content_type = _MERGE_PATCH_TYPE if method == "PATCH" else "application/json"
     reply = reach.api(target).request(
-        method, path, what=path, body=body, kind=kind if body is not None else ""
+        method, path, what=path, body=body, kind=content_type if body is not None else ""
     )
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(path, "the operator's workstation", str(reply))
     if reply.status not in _OK and reply.status not in fine:
         # The error must not contain the values of a Secret.
-        sent = "a body that is not shown" if "/secrets" in path else json.dumps(body)
-        raise OSError(f"{method} {path} with {sent}: {refusal(reply)}")
+        body_description = "a body that is not shown" if "/secrets" in path else json.dumps(body)
+        raise OSError(f"{method} {path} with {body_description}: {refusal(reply)}")
 
 
-def original(found: Json) -> Json:
+def original(manifest: Json) -> Json:
     """Return an object without the metadata that the API generates, so that it can be created again."""
-    metadata = {key: value for key, value in found["metadata"].items() if key in _OWN}
-    return {**found, "metadata": metadata}
+    metadata = {key: value for key, value in manifest["metadata"].items() if key in _USER_METADATA_KEYS}
+    return {**manifest, "metadata": metadata}
 
 
 def restart(target: Target, path: str, why: str | None) -> None:
     """Restart a Deployment by annotating its pod template; None removes the annotation."""
-    marked = {"spec": {"template": {"metadata": {"annotations": {_RESTARTED: why}}}}}
-    send(target, "PATCH", path, marked)
+    patch = {"spec": {"template": {"metadata": {"annotations": {_RESTART_ANNOTATION: why}}}}}
+    send(target, "PATCH", path, patch)
 
 
 def secret_path(namespace: str, name: str) -> str:
@@ -369,15 +375,17 @@ def workload(service: str, kind: str = "deployments") -> str:
 
 
 def _await_rollout(target: Target, path: str) -> None:
-    eventually(lambda: is_settled(target, path), bool, expected=f"{path} has rolled out", timeouts=_RUNS)
+    eventually(
+        lambda: is_settled(target, path), bool, expected=f"{path} has rolled out", timeouts=_ROLLOUT_TIMEOUTS
+    )
 
 
-def _held(value: str | None) -> Json:
-    return {"metadata": {"annotations": {_HELD: value}}}
+def _build_reconcile_patch(value: str | None) -> Json:
+    return {"metadata": {"annotations": {_RECONCILE_ANNOTATION: value}}}
 
 
-def _replace(target: Target, path: str, by: Json) -> None:
-    if holds(get(target, path) or {}, _held("disabled")):
-        by = merged(by, _held("disabled"))
+def _recreate_object(target: Target, path: str, replacement: Json) -> None:
+    if holds(get(target, path) or {}, _build_reconcile_patch("disabled")):
+        replacement = merged(replacement, _build_reconcile_patch("disabled"))
     send(target, "DELETE", path, None, fine=(NOT_FOUND,))
-    send(target, "POST", path.rpartition("/")[0], by)
+    send(target, "POST", path.rpartition("/")[0], replacement)

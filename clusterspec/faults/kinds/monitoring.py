@@ -37,9 +37,9 @@ class Reconfigured(ObjectChanged):
         workload = get(target, filled(target, self.rolls)) or {}
         pods = f"/api/v1/namespaces/{workload['metadata']['namespace']}/pods"
         selector = ",".join(map("=".join, part(workload, "spec", "selector", "matchLabels").items()))
-        marked = {"metadata": {"annotations": {"clusterspec/reloaded-for": why}}}
+        patch = {"metadata": {"annotations": {"clusterspec/reloaded-for": why}}}
         for pod in reach.api(target).list("pods", pods, labelSelector=selector):
-            send(target, "PATCH", f"{pods}/{pod['metadata']['name']}", marked, fine=(NOT_FOUND,))
+            send(target, "PATCH", f"{pods}/{pod['metadata']['name']}", patch, fine=(NOT_FOUND,))
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,35 +61,35 @@ class Silenced(FaultKind):
             "createdBy": _AUTHOR,
             "comment": self.comment,
         }
-        if not self._own(target):
+        if not self._list_own_silence_ids(target):
             call(target, "POST", "/api/v2/silences", silence)
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
-        for one in self._own(target):
-            call(target, "DELETE", f"/api/v2/silence/{one}")
+        for silence_id in self._list_own_silence_ids(target):
+            call(target, "DELETE", f"/api/v2/silence/{silence_id}")
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return not self._own(target)
+        return not self._list_own_silence_ids(target)
 
-    def _own(self, target: Target) -> list[str]:
+    def _list_own_silence_ids(self, target: Target) -> list[str]:
         return [
-            one["id"]
-            for one in call(target, "GET", "/api/v2/silences")
-            if (one["createdBy"], one["comment"]) == (_AUTHOR, self.comment)
-            and one["status"]["state"] != "expired"
+            silence["id"]
+            for silence in call(target, "GET", "/api/v2/silences")
+            if (silence["createdBy"], silence["comment"]) == (_AUTHOR, self.comment)
+            and silence["status"]["state"] != "expired"
         ]
 
 
 def prometheus(target: Target) -> Server:
     """Return the target's Prometheus. Raises `Failed`."""
-    table = Planned.of(target.inventory).metrics
-    return Backend(reach.api(target), table.service, table.port, table.path)()
+    settings = Planned.of(target.inventory).metrics
+    return Backend(reach.api(target), settings.service, settings.port, settings.path)()
 
 
 def alertmanager(target: Target) -> Server:
     """Return the target's Alertmanager. Raises `Failed`."""
-    table = Planned.of(target.inventory).alerts
-    return Backend(reach.api(target), table.service, table.port, table.path)()
+    settings = Planned.of(target.inventory).alerts
+    return Backend(reach.api(target), settings.service, settings.port, settings.path)()
 
 
 def fires(alert: str) -> Gate[Target]:
@@ -97,19 +97,21 @@ def fires(alert: str) -> Gate[Target]:
 
     def observe(target: Target) -> bool:
         try:
-            return any(one.name == alert for one in rules.firing(prometheus(target)))
+            return any(firing_alert.name == alert for firing_alert in rules.firing(prometheus(target)))
         except Failed:
             return False
 
     return Gate(observe, f"the alert {alert} fires", bool)
 
 
-def found(reason: str, look: Callable[[Target], Iterable[Finding]]) -> Gate[Target]:
+def found(reason: str, check: Callable[[Target], Iterable[Finding]]) -> Gate[Target]:
     """Return a gate that opens when a check reports a finding with the given reason."""
     return Gate(
-        lambda target: servers.findings(lambda: look(target)),
+        lambda target: servers.findings(lambda: check(target)),
         f"a {reason} finding is reported",
-        lambda findings: any(reason in (one.reason, *former_reasons(one.reason)) for one in findings),
+        lambda findings: any(
+            reason in (finding.reason, *former_reasons(finding.reason)) for finding in findings
+        ),
     )
 
 
@@ -122,15 +124,17 @@ def published(namespace: str, name: str) -> Gate[Target]:
         ports = parts(service, "spec", "ports")
         return ports and tcp.connect(workstation, node, ports[0]["nodePort"])
 
-    return Gate(observe, f"the node port of {name} is open", lambda seen: isinstance(seen, tcp.Connected))
+    return Gate(
+        observe, f"the node port of {name} is open", lambda connection: isinstance(connection, tcp.Connected)
+    )
 
 
 def call(target: Target, method: str, path: str, body: object = None) -> Any:
     """Send a request to Alertmanager and return the JSON. Raises CannotObserve, or OSError if it is rejected."""
     try:
         server = alertmanager(target)
-    except Failed as failed:
-        raise CannotObserve(path, "the operator's workstation", str(failed.finding)) from None
+    except Failed as error:
+        raise CannotObserve(path, "the operator's workstation", str(error.finding)) from None
     data, headers = None if body is None else json.dumps(body).encode(), {"Content-Type": "application/json"}
     reply = http.request(server.vantage, method, server.url + path, headers=headers, body=data)
     if not isinstance(reply, http.Response) or reply.status != HTTPStatus.OK:

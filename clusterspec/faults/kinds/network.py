@@ -49,8 +49,8 @@ class NetworkChanged(Change):
 
     def _where(self, target: Target) -> Iterable[str]:
         # Expand placeholders once, here, so that reverting works without the Kubernetes API.
-        what = filled(target, self.what)
-        return [f"{host} {what}" for host in hosts.select(target, self.on)]
+        setting = filled(target, self.what)
+        return [f"{host} {setting}" for host in hosts.select(target, self.on)]
 
     def _save(self, target: Target, place: str) -> Any:
         if self.what.startswith("sysctl "):
@@ -61,51 +61,59 @@ class NetworkChanged(Change):
         return filled(target, self.value) if isinstance(self.value, str) else self.value
 
     def _read(self, target: Target, place: str) -> Any:
-        host, word, *what = place.split()
-        if word == "address":
-            return f" {what[0]} " in reach.within(target, host, "ip", "-4", "-oneline", "address")
-        if word in _RULES:
+        host, setting_type, *arguments = place.split()
+        if setting_type == "address":
+            return f" {arguments[0]} " in reach.within(target, host, "ip", "-4", "-oneline", "address")
+        if setting_type in _RULES:
             rules = reach.within(target, host, "ip", "rule").splitlines()
-            return any(line.startswith(f"{_PRIORITY}:") and what[0] in line for line in rules)
-        if word == "iptables":
-            return _has_rule(target, host, what)
-        if word == "route":
-            shown = reach.within(target, host, "ip", "-json", "-4", "route", "show", "exact", what[0])
-            return next(map(_way, json.loads(shown or "[]")), None)
-        if word == "mtu":
-            return int(json.loads(reach.within(target, host, "ip", "-json", "link", "show", *what))[0]["mtu"])
-        return reach.within(target, host, "sysctl", "-n", *what).strip()
+            return any(line.startswith(f"{_PRIORITY}:") and arguments[0] in line for line in rules)
+        if setting_type == "iptables":
+            return _has_rule(target, host, arguments)
+        if setting_type == "route":
+            output = reach.within(target, host, "ip", "-json", "-4", "route", "show", "exact", arguments[0])
+            return next(map(_format_route, json.loads(output or "[]")), None)
+        if setting_type == "mtu":
+            return int(
+                json.loads(reach.within(target, host, "ip", "-json", "link", "show", *arguments))[0]["mtu"]
+            )
+        return reach.within(target, host, "sysctl", "-n", *arguments).strip()
 
     def _write(self, target: Target, place: str, value: Any) -> None:
         if self._same(self._read(target, place), value):
             return
-        host, word, *what = place.split()
-        if word == "address":
-            argv = ["ip", "address", "replace" if value else "del", *what]
-        elif word in _RULES:
-            rule = ("to", *what, "priority", _PRIORITY, *_RULES[word])
+        host, setting_type, *arguments = place.split()
+        if setting_type == "address":
+            argv = ["ip", "address", "replace" if value else "del", *arguments]
+        elif setting_type in _RULES:
+            rule = ("to", *arguments, "priority", _PRIORITY, *_RULES[setting_type])
             argv = ["ip", "rule", "add" if value else "del", *rule]
-        elif word == "iptables":
-            argv = _iptables("-I" if value else "-D", what)
-        elif word == "route":
-            argv = ["ip", "route", *(("replace", *what, *value.split()) if value else ("del", *what))]
-        elif word == "mtu":
-            argv = ["ip", "link", "set", "dev", *what, "mtu", str(value)]
+        elif setting_type == "iptables":
+            argv = _build_iptables_command("-I" if value else "-D", arguments)
+        elif setting_type == "route":
+            argv = [
+                "ip",
+                "route",
+                *(("replace", *arguments, *value.split()) if value else ("del", *arguments)),
+            ]
+        elif setting_type == "mtu":
+            argv = ["ip", "link", "set", "dev", *arguments, "mtu", str(value)]
         else:
-            argv = ["sysctl", "-q", "-w", f"{what[0]}={value}"]
+            argv = ["sysctl", "-q", "-w", f"{arguments[0]}={value}"]
         reach.within(target, host, *argv)
 
 
-def _way(route: dict[str, Any]) -> str:
+def _format_route(route: dict[str, Any]) -> str:
     """Return the `ip route` arguments that recreate a route."""
-    limits = [str(word) for each in route.get("metrics", []) for pair in each.items() for word in pair]
-    return " ".join(["via", route["gateway"], "dev", route["dev"], *limits])
+    metric_arguments = [
+        str(argument) for metric in route.get("metrics", []) for pair in metric.items() for argument in pair
+    ]
+    return " ".join(["via", route["gateway"], "dev", route["dev"], *metric_arguments])
 
 
 def _has_rule(target: Target, host: str, rule: list[str]) -> bool:
     """Return whether the rule exists. Raises OSError if iptables fails otherwise."""
     try:
-        reach.within(target, host, *_iptables("-C", rule))
+        reach.within(target, host, *_build_iptables_command("-C", rule))
     except OSError as error:
         if "(1)" in str(error):  # iptables' exit status for a missing rule
             return False
@@ -113,6 +121,6 @@ def _has_rule(target: Target, host: str, rule: list[str]) -> bool:
     return True
 
 
-def _iptables(verb: str, rule: list[str]) -> list[str]:
-    table, chain, *packets = rule
-    return ["iptables", "-w", "-t", table, verb, chain, *packets]
+def _build_iptables_command(verb: str, rule: list[str]) -> list[str]:
+    table, chain, *rule_spec = rule
+    return ["iptables", "-w", "-t", table, verb, chain, *rule_spec]

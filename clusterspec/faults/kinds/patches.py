@@ -33,7 +33,7 @@ class Also:
     elements: tuple[Any, ...]
 
 
-def resolved(target: Target, found: Any, patch: Any) -> Any:
+def resolved(target: Target, current: Any, patch: Any) -> Any:
     """Resolve `EACH`, `TextReplaced` and `Also` against an object, and return a plain JSON merge patch.
 
     Placeholders are expanded in all strings (`faults.words`).
@@ -43,65 +43,77 @@ def resolved(target: Target, found: Any, patch: Any) -> Any:
 
     """
     if isinstance(patch, TextReplaced):
-        return found if found is None else _reworded(target, found, patch.pairs)
+        return current if current is None else _replace_text(target, current, patch.pairs)
     if isinstance(patch, Also):
-        wanted = filled_in(target, patch.elements)
-        names = {each["name"] for each in wanted if _is_object(each)}
-        return [*(each for each in found or () if not _is_object(each) or each["name"] not in names), *wanted]
+        additions = filled_in(target, patch.elements)
+        names = {element["name"] for element in additions if _is_object(element)}
+        return [
+            *(
+                element
+                for element in current or ()
+                if not _is_object(element) or element["name"] not in names
+            ),
+            *additions,
+        ]
     if not _is_object(patch):
         return filled_in(target, patch)
     if EACH in patch:
-        if not isinstance(found, list):
+        if not isinstance(current, list):
             raise LookupError(f"there is no list in which to change {', '.join(sorted(patch[EACH]))}")
-        elements = cast("list[Json]", found)
-        return [merged(each, resolved(target, each, patch[EACH])) for each in elements]
-    held: Mapping[str, Any] = found if _is_object(found) else {}
-    return {filled(target, key): resolved(target, held.get(key), each) for key, each in patch.items()}
+        elements = cast("list[Json]", current)
+        return [merged(element, resolved(target, element, patch[EACH])) for element in elements]
+    fields: Mapping[str, Any] = current if _is_object(current) else {}
+    return {
+        filled(target, key): resolved(target, fields.get(key), field_patch)
+        for key, field_patch in patch.items()
+    }
 
 
-def inverse(found: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
+def inverse(current: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
     """Return the merge patch that undoes ``patch``, given the unpatched object."""
     undo: Json = {}
-    for key, wanted in patch.items():
-        had = found.get(key)
-        undo[key] = inverse(had, wanted) if _is_object(had) and _is_object(wanted) else had
+    for key, new_value in patch.items():
+        old_value = current.get(key)
+        undo[key] = (
+            inverse(old_value, new_value) if _is_object(old_value) and _is_object(new_value) else old_value
+        )
     return undo
 
 
-def merged(found: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
+def merged(current: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
     """Return an object with a merge patch applied."""
-    result: Json = dict(found)
-    for key, wanted in patch.items():
-        had = result.get(key)
-        if wanted is None:
-            result.pop(key, None)
-        elif _is_object(wanted):
-            result[key] = merged(had if _is_object(had) else {}, wanted)
+    patched: Json = dict(current)
+    for key, new_value in patch.items():
+        old_value = patched.get(key)
+        if new_value is None:
+            patched.pop(key, None)
+        elif _is_object(new_value):
+            patched[key] = merged(old_value if _is_object(old_value) else {}, new_value)
         else:
-            result[key] = wanted
-    return result
+            patched[key] = new_value
+    return patched
 
 
-def holds(found: Mapping[str, Any], patch: Mapping[str, Any]) -> bool:
+def holds(current: Mapping[str, Any], patch: Mapping[str, Any]) -> bool:
     """Return whether a merge patch would not change an object."""
-    for key, wanted in patch.items():
-        had = found.get(key)
-        if _is_object(wanted):
-            if not holds(had if _is_object(had) else {}, wanted):
+    for key, new_value in patch.items():
+        old_value = current.get(key)
+        if _is_object(new_value):
+            if not holds(old_value if _is_object(old_value) else {}, new_value):
                 return False
-        elif had != wanted:
+        elif old_value != new_value:
             return False
     return True
 
 
-def _reworded(target: Target, found: Any, pairs: Pairs) -> Any:
-    if isinstance(found, list):
-        return [_reworded(target, each, pairs) for each in cast("list[Any]", found)]
-    for pattern, becomes in pairs:
-        found = re.sub(
-            filled(target, pattern, escaped=True), filled(target, becomes), found, flags=re.MULTILINE
+def _replace_text(target: Target, current: Any, pairs: Pairs) -> Any:
+    if isinstance(current, list):
+        return [_replace_text(target, element, pairs) for element in cast("list[Any]", current)]
+    for pattern, replacement in pairs:
+        current = re.sub(
+            filled(target, pattern, escaped=True), filled(target, replacement), current, flags=re.MULTILINE
         )
-    return found
+    return current
 
 
 def _is_object(value: object) -> TypeGuard[Mapping[str, Any]]:

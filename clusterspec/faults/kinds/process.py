@@ -47,9 +47,9 @@ class ProgramInterrupted(FaultKind):
 
     def _inject(self, target: Target, place: str, saved: str) -> None:
         if self.by in {"stop", "kill"}:
-            _hold(target).stop(place, saved)
+            _require_process_control(target).stop(place, saved)
         if self.by == "pause":
-            _hold(target).pause(place, saved)
+            _require_process_control(target).pause(place, saved)
         if self.by in {"kill", "crash"} and (lab := reach.lab_of(target)):
             supervisor.order(lab.root(place), saved, "-k")
         if self.by == "crash":
@@ -59,9 +59,9 @@ class ProgramInterrupted(FaultKind):
         if self.by == "crash":
             reach.forget_deaths(target, place)
         elif self.by == "pause":
-            _hold(target).resume(place, saved)
+            _require_process_control(target).resume(place, saved)
         else:
-            _hold(target).start(place, saved)
+            _require_process_control(target).start(place, saved)
 
     def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
         # Outside a lab the service state cannot be read, so a successful start command is enough.
@@ -83,7 +83,7 @@ class ProgramAdded(FaultKind):
         reach.lab(target).declare(place, self.program, "/bin/sh", "-c", self.script)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
-        definition, live, hidden = self._folders(target, place)
+        definition, live, hidden = self._get_service_dirs(target, place)
         # Remove the definition first, so that a boot does not start the program again.
         shutil.rmtree(definition, ignore_errors=True)
         if live.exists():
@@ -95,9 +95,9 @@ class ProgramAdded(FaultKind):
             shutil.rmtree(hidden)
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
-        return not any(folder.exists() for folder in self._folders(target, place))
+        return not any(folder.exists() for folder in self._get_service_dirs(target, place))
 
-    def _folders(self, target: Target, place: str) -> tuple[Path, Path, Path]:
+    def _get_service_dirs(self, target: Target, place: str) -> tuple[Path, Path, Path]:
         root = reach.lab(target).root(place)
         services = root / "run/service"
         return root / "etc/s6" / self.program, services / self.program, services / f".{self.program}"
@@ -119,24 +119,24 @@ class PoweredOff(Change):
         return [name for name in hosts.select(target, self.on) if self._read(target, name)]
 
     def _read(self, target: Target, place: str) -> bool:
-        return _switch(target).is_on(place)
+        return _require_power_control(target).is_on(place)
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> bool:
         return False
 
     def _write(self, target: Target, place: str, value: object) -> None:
-        (_switch(target).on if value else _switch(target).off)(place)
+        (_require_power_control(target).on if value else _require_power_control(target).off)(place)
 
 
-def _hold(target: Target) -> Processes:
-    found = reach.processes(target)
-    if found is None:
+def _require_process_control(target: Target) -> Processes:
+    controller = reach.processes(target)
+    if controller is None:
         raise OSError(f"{target.name}: {reach.NO_MACHINES}")
-    return found
+    return controller
 
 
-def _switch(target: Target) -> Power:
-    found = reach.power(target)
-    if found is None:
+def _require_power_control(target: Target) -> Power:
+    controller = reach.power(target)
+    if controller is None:
         raise OSError(f"{target.name}: {reach.NO_MACHINES}")
-    return found
+    return controller

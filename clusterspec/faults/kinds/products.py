@@ -27,7 +27,7 @@ from clusterspec.provisioning.target import Target
 
 NAME = "left-behind"
 """The name of every resource that these faults create."""
-_KEYS = "org.keycloak.keys.KeyProvider"
+_KEY_PROVIDER_TYPE = "org.keycloak.keys.KeyProvider"
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,10 +55,10 @@ class VaultPolicyExtended(Change):
     rule: str
 
     def _read(self, target: Target, _place: str) -> str:
-        found = vault_api.as_root(reach.lab(target)).get(f"sys/policies/acl/{self.name}")
-        if found is None:
+        response = vault_api.as_root(reach.lab(target)).get(f"sys/policies/acl/{self.name}")
+        if response is None:
             raise LookupError(f"Vault has no policy {self.name}")
-        return found["data"]["policy"]
+        return response["data"]["policy"]
 
     def _alter(self, _target: Target, _place: str, saved: str) -> str:
         return f"{saved}\n{self.rule}\n"
@@ -79,10 +79,12 @@ class TokenStored(FaultKind):
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         if get(target, place) is None:
-            asked = {"ttl": self.ttl, "policies": ["none"], "no_default_policy": True}
-            made = vault_api.as_root(reach.lab(target)).send("POST", "auth/token/create", asked)["auth"]
-            token = Secret(NAME, made["client_token"])
-            metadata = {"name": NAME, "annotations": {"accessor": made["accessor"]}}
+            token_request = {"ttl": self.ttl, "policies": ["none"], "no_default_policy": True}
+            auth = vault_api.as_root(reach.lab(target)).send("POST", "auth/token/create", token_request)[
+                "auth"
+            ]
+            token = Secret(NAME, auth["client_token"])
+            metadata = {"name": NAME, "annotations": {"accessor": auth["accessor"]}}
             send(
                 target,
                 "POST",
@@ -91,9 +93,9 @@ class TokenStored(FaultKind):
             )
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
-        if found := get(target, place):
+        if secret := get(target, place):
             vault_api.as_root(reach.lab(target)).send(
-                "POST", "auth/token/revoke-accessor", found["metadata"]["annotations"]
+                "POST", "auth/token/revoke-accessor", secret["metadata"]["annotations"]
             )
             send(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
@@ -113,21 +115,26 @@ class ProviderKeyAdded(FaultKind):
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         if self._is_reverted(target, place, None):
             now, key = datetime.now(UTC), generate_private_key(65537, 2048)
-            certificate, private = signed(
+            certificate, key_pem = signed(
                 key, NAME, by=NAME, begins=now, ends=now + timedelta(days=self.days)
             )
             config = {
                 "algorithm": ["PS512"],
-                "privateKey": [private.decode()],
+                "privateKey": [key_pem.decode()],
                 "certificate": [certificate.decode()],
             }
-            component = {"name": NAME, "providerId": "rsa", "providerType": _KEYS, "config": config}
+            component = {
+                "name": NAME,
+                "providerId": "rsa",
+                "providerType": _KEY_PROVIDER_TYPE,
+                "config": config,
+            }
             identity.keycloak(target).call("POST", "/components", component)
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
         keycloak = identity.keycloak(target)
-        for each in keycloak.call("GET", "/components", name=NAME):
-            keycloak.call("DELETE", f"/components/{each['id']}")
+        for component in keycloak.call("GET", "/components", name=NAME):
+            keycloak.call("DELETE", f"/components/{component['id']}")
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return not identity.keycloak(target).call("GET", "/components", name=NAME)
@@ -144,7 +151,7 @@ class AddedToGitea(FaultKind):
     body: Mapping[str, Any]
     path: str
 
-    def _ask(self, target: Target, method: str, path: str, body: object = None) -> int:
+    def _send_request(self, target: Target, method: str, path: str, body: object = None) -> int:
         inventory = target.inventory
         name = inventory.relying_parties["gitea"].administrator or "gitea-admin"
         url = f"https://{inventory.services['gitea'].host}/api/v1{path.replace('ADMINISTRATOR', name)}"
@@ -163,10 +170,10 @@ class AddedToGitea(FaultKind):
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         if self._is_reverted(target, place, None):
-            self._ask(target, "POST", self.collection, filled_in(target, self.body))
+            self._send_request(target, "POST", self.collection, filled_in(target, self.body))
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
-        self._ask(target, "DELETE", self.path)
+        self._send_request(target, "DELETE", self.path)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return self._ask(target, "GET", self.path) == NOT_FOUND
+        return self._send_request(target, "GET", self.path) == NOT_FOUND

@@ -22,8 +22,8 @@ def added(
 ) -> kubernetes.ObjectAdded:
     """Return a fault kind that adds an object. Extra keyword arguments become top-level manifest fields."""
     plural = f"{kind.lower()}{'es' if kind.endswith('s') else 's'}"
-    whole = f"/api{'s' * ('/' in version)}/{version}/{plural}"
-    collection = kubernetes.beside("external-dns", f"{version} {plural}") if namespaced else whole
+    cluster_path = f"/api{'s' * ('/' in version)}/{version}/{plural}"
+    collection = kubernetes.beside("external-dns", f"{version} {plural}") if namespaced else cluster_path
     return kubernetes.ObjectAdded(
         collection, {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **more}
     )
@@ -31,14 +31,14 @@ def added(
 
 def custom_resource(version: str, kind: str, name: str, **more: Any) -> tuple[kubernetes.ObjectAdded, ...]:
     """Return fault kinds that add a CRD and a custom resource whose controller the lab does not run."""
-    group, _, number = version.partition("/")
+    group, _, version_name = version.partition("/")
     plural = f"{kind.lower()}s"
-    anything = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    open_schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
     spec = {
         "group": group,
         "scope": "Namespaced",
         "names": {"kind": kind, "plural": plural},
-        "versions": [{"name": number, "served": True, "storage": True, "schema": anything}],
+        "versions": [{"name": version_name, "served": True, "storage": True, "schema": open_schema}],
     }
     definition = added(
         "apiextensions.k8s.io/v1",

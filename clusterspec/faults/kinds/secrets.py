@@ -33,14 +33,14 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.units.layer_02_services import vault_api
 from clusterspec.provisioning.target import Target
 
-_ELECTS = Timeouts(within=40.0, every=0.5)
-_UNSEALS = Timeouts(within=90.0, every=0.5)
+_ELECTION_TIMEOUTS = Timeouts(within=40.0, every=0.5)
+_UNSEAL_TIMEOUTS = Timeouts(within=90.0, every=0.5)
 _SYNCS = Timeouts(within=90.0, every=3.0)
-_PROMPTED = "clusterspec/prompted"
+_SYNC_ANNOTATION = "clusterspec/prompted"
 Json = dict[str, Any]
-_ACTIVE = "sealedsecrets.bitnami.com/sealed-secrets-key"
-_ASIDE = "-set-aside"
-_BEFORE = ".before-fault"
+_SEALING_KEY_LABEL = "sealedsecrets.bitnami.com/sealed-secrets-key"
+_RENAMED_SUFFIX = "-set-aside"
+_BACKUP_SUFFIX = ".before-fault"
 YOUNGER = "sealed-secrets-key-younger"
 """The name of the Secret with the added key pair; also the value of the controller's restart annotation."""
 
@@ -57,7 +57,7 @@ class VaultSealed(FaultKind):
 
     def _save(self, target: Target, _place: str) -> Json:
         # Save all servers, because any of them may be active after the restart.
-        return _vault_pods(target)
+        return _get_vault_pod_paths(target)
 
     def _inject(self, target: Target, _place: str, saved: Json) -> None:
         lab = reach.lab(target)
@@ -65,10 +65,10 @@ class VaultSealed(FaultKind):
         servers = [vault_api.connect(lab, name, token=token) for name in saved]
         while sum(map(_is_sealed, servers)) < self.number:
             leader = eventually(
-                lambda: next((each for each in servers if _leads(each)), None),
-                lambda found: found is not None,
+                lambda: next((server for server in servers if _is_leader(server)), None),
+                lambda active_server: active_server is not None,
                 expected="one of Vault's servers is active",
-                timeouts=_ELECTS,
+                timeouts=_ELECTION_TIMEOUTS,
             )
             if leader is not None:
                 leader.send("PUT", "sys/seal")
@@ -94,19 +94,19 @@ class SecretOverwritten(ExistingObject):
     by: Callable[[], str] | None = secrets.token_urlsafe
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
-        data = _data(target, place)
-        if not _kept(data):
+        data = _read_secret_data(target, place)
+        if not _list_backup_keys(data):
             key = self.key or min(data)
-            other = self.by and base64.b64encode(self.by().encode()).decode()
-            send(target, "PATCH", place, {"data": {key + _BEFORE: data[key], key: other}})
+            new_value = self.by and base64.b64encode(self.by().encode()).decode()
+            send(target, "PATCH", place, {"data": {key + _BACKUP_SUFFIX: data[key], key: new_value}})
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
-        data = _data(target, place)
-        for key in _kept(data):
-            send(target, "PATCH", place, {"data": {key.removesuffix(_BEFORE): data[key], key: None}})
+        data = _read_secret_data(target, place)
+        for key in _list_backup_keys(data):
+            send(target, "PATCH", place, {"data": {key.removesuffix(_BACKUP_SUFFIX): data[key], key: None}})
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
-        return not _kept(_data(target, place))
+        return not _list_backup_keys(_read_secret_data(target, place))
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,11 +115,11 @@ class UnsealKeyOverwritten(SecretOverwritten):
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         super(UnsealKeyOverwritten, self)._revert(target, place, None)
-        _recover_vault(target, _vault_pods(target))
+        _recover_vault(target, _get_vault_pod_paths(target))
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
         restored = super(UnsealKeyOverwritten, self)._is_reverted(target, place, None)
-        return restored and _is_vault_recovered(target, _vault_pods(target))
+        return restored and _is_vault_recovered(target, _get_vault_pod_paths(target))
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,57 +140,63 @@ class SealingKeyAdded(FaultKind):
 
     def _save(self, target: Target, place: str) -> list[str]:
         """Return the paths of the Secrets with the sealing key pairs."""
-        collection = _secrets_beside(place)
-        found = reach.api(target).list(collection, collection, labelSelector=f"{_ACTIVE}=active")
-        if not found:
+        collection = _get_secrets_path(place)
+        key_secrets = reach.api(target).list(
+            collection, collection, labelSelector=f"{_SEALING_KEY_LABEL}=active"
+        )
+        if not key_secrets:
             raise LookupError("the cluster has no sealing key")
-        return [f"{collection}/{each['metadata']['name']}" for each in found]
+        return [f"{collection}/{secret['metadata']['name']}" for secret in key_secrets]
 
     def _inject(self, target: Target, place: str, saved: list[str]) -> None:
         for path in saved if self.instead else ():
-            _move(target, path, path + _ASIDE, active=False)
-        _make(target, _younger(place), pair(), active=True)
+            _rename_secret(target, path, path + _RENAMED_SUFFIX, active=False)
+        _create_key_secret(target, _get_added_key_path(place), pair(), active=True)
         restart(target, place, YOUNGER)
 
     def _revert(self, target: Target, place: str, saved: list[str]) -> None:
         for path in saved:
-            _move(target, path + _ASIDE, path, active=True)
-        send(target, "DELETE", _younger(place), None, fine=(NOT_FOUND,))
+            _rename_secret(target, path + _RENAMED_SUFFIX, path, active=True)
+        send(target, "DELETE", _get_added_key_path(place), None, fine=(NOT_FOUND,))
         restart(target, place, None)
 
     def _is_reverted(self, target: Target, place: str, saved: list[str]) -> bool:
-        aside = any(get(target, path + _ASIDE) for path in saved)
-        return not aside and get(target, _younger(place)) is None and is_settled(target, place)
+        has_renamed_keys = any(get(target, path + _RENAMED_SUFFIX) for path in saved)
+        return (
+            not has_renamed_keys
+            and get(target, _get_added_key_path(place)) is None
+            and is_settled(target, place)
+        )
 
 
-def _kept(data: Mapping[str, str]) -> list[str]:
+def _list_backup_keys(data: Mapping[str, str]) -> list[str]:
     """Return the data keys that hold backups of original values."""
-    return [key for key in data if key.endswith(_BEFORE)]
+    return [key for key in data if key.endswith(_BACKUP_SUFFIX)]
 
 
-def _secrets_beside(deployment: str) -> str:
+def _get_secrets_path(deployment: str) -> str:
     return f"/api/v1/namespaces/{deployment.split('/')[5]}/secrets"
 
 
-def _younger(deployment: str) -> str:
-    return f"{_secrets_beside(deployment)}/{YOUNGER}"
+def _get_added_key_path(deployment: str) -> str:
+    return f"{_get_secrets_path(deployment)}/{YOUNGER}"
 
 
-def _move(target: Target, here: str, there: str, *, active: bool) -> None:
-    found = get(target, here)
-    if found is not None:
-        _make(target, there, found["data"], active=active)
-        send(target, "DELETE", here, None, fine=(NOT_FOUND,))
+def _rename_secret(target: Target, source: str, destination: str, *, active: bool) -> None:
+    secret = get(target, source)
+    if secret is not None:
+        _create_key_secret(target, destination, secret["data"], active=active)
+        send(target, "DELETE", source, None, fine=(NOT_FOUND,))
 
 
-def _make(target: Target, path: str, data: Mapping[str, str], *, active: bool) -> None:
+def _create_key_secret(target: Target, path: str, data: Mapping[str, str], *, active: bool) -> None:
     collection, _, name = path.rpartition("/")
-    metadata = {"name": name, "labels": {_ACTIVE: "active"} if active else {}}
-    made = {"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/tls", "metadata": metadata}
-    send(target, "POST", collection, {**made, "data": data}, fine=(CONFLICT,))
+    metadata = {"name": name, "labels": {_SEALING_KEY_LABEL: "active"} if active else {}}
+    manifest = {"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/tls", "metadata": metadata}
+    send(target, "POST", collection, {**manifest, "data": data}, fine=(CONFLICT,))
 
 
-def _vault_pods(target: Target) -> dict[str, str]:
+def _get_vault_pod_paths(target: Target) -> dict[str, str]:
     """Return the API paths of the Vault pods, by pod name."""
     pods = filled(target, "/api/v1/namespaces/{services.vault.namespace}/pods")
     vault = target.inventory.vault
@@ -207,30 +213,30 @@ def _recover_vault(target: Target, pods: Mapping[str, str]) -> None:
         lambda: all(_is_ready(get(target, path)) for path in pods.values()),
         bool,
         expected="all of Vault's servers are ready",
-        timeouts=_UNSEALS,
+        timeouts=_UNSEAL_TIMEOUTS,
     )
     # Retry: an ExternalSecret that syncs before its store is Ready fails again and backs off for longer.
     eventually(
         lambda: prompt_unsynced(target),
-        lambda left: not left,
+        lambda unsynced_paths: not unsynced_paths,
         expected="all secrets are synced",
         timeouts=_SYNCS,
     )
 
 
 def _is_vault_recovered(target: Target, pods: Mapping[str, str]) -> bool:
-    return all(_is_ready(get(target, path)) for path in pods.values()) and not _unsynced(target)
+    return all(_is_ready(get(target, path)) for path in pods.values()) and not _list_unsynced_paths(target)
 
 
 def prompt_unsynced(target: Target) -> list[str]:
     """Trigger reconciliation of unready stores and ExternalSecrets, and return their API paths."""
-    paths, now = _unsynced(target), datetime.now(tz=UTC).isoformat()
+    paths, now = _list_unsynced_paths(target), datetime.now(tz=UTC).isoformat()
     for path in paths:
-        send(target, "PATCH", path, {"metadata": {"annotations": {_PROMPTED: now}}}, fine=(NOT_FOUND,))
+        send(target, "PATCH", path, {"metadata": {"annotations": {_SYNC_ANNOTATION: now}}}, fine=(NOT_FOUND,))
     return paths
 
 
-def _unsynced(target: Target) -> list[str]:
+def _list_unsynced_paths(target: Target) -> list[str]:
     """Return the paths of the stores that are not Ready, then of the ExternalSecrets that could not read them.
 
     Generator-only ExternalSecrets are excluded, because each refresh would generate another value.
@@ -238,21 +244,23 @@ def _unsynced(target: Target) -> list[str]:
     api = reach.api(target)
     base = f"/apis/{external_secrets.version(api)}"
     stores = [
-        f"{base}/clustersecretstores/{each.name}" for each in external_secrets.stores(api) if not each.ready
+        f"{base}/clustersecretstores/{store.name}"
+        for store in external_secrets.stores(api)
+        if not store.ready
     ]
     return stores + [
-        f"{base}/namespaces/{each.namespace}/externalsecrets/{each.name}"
-        for each in external_secrets.external_secrets(api)
-        if each.store and not each.ready
+        f"{base}/namespaces/{secret.namespace}/externalsecrets/{secret.name}"
+        for secret in external_secrets.external_secrets(api)
+        if secret.store and not secret.ready
     ]
 
 
 def _is_ready(pod: Json | None) -> bool:
     conditions = (pod or {}).get("status", {}).get("conditions", ())
-    return any(each["type"] == "Ready" and each["status"] == "True" for each in conditions)
+    return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions)
 
 
-def _data(target: Target, path: str) -> Mapping[str, str]:
+def _read_secret_data(target: Target, path: str) -> Mapping[str, str]:
     return (get(target, path) or {}).get("data") or {}
 
 
@@ -260,7 +268,7 @@ def _is_sealed(server: vault_api.Vault) -> bool:
     return bool((server.get("sys/seal-status") or {}).get("sealed"))
 
 
-def _leads(server: vault_api.Vault) -> bool:
+def _is_leader(server: vault_api.Vault) -> bool:
     return not _is_sealed(server) and bool((server.get("sys/leader") or {}).get("is_self"))
 
 
@@ -268,6 +276,6 @@ def pair() -> dict[str, str]:
     """Generate a sealing key pair as Secret data. The key is short so that generation is fast."""
     key, now = generate_private_key(public_exponent=65537, key_size=2048), datetime.now(tz=UTC)
     name = "clusterspec sealing key"
-    certificate, private = signed(key, name, by=name, begins=now, ends=now + timedelta(days=365))
-    files = {"tls.crt": certificate, "tls.key": private}
+    certificate, key_pem = signed(key, name, by=name, begins=now, ends=now + timedelta(days=365))
+    files = {"tls.crt": certificate, "tls.key": key_pem}
     return {name: base64.b64encode(content).decode() for name, content in files.items()}

@@ -37,8 +37,8 @@ from clusterspec.provisioning.lab.variants.tailnet import clients, control
 from clusterspec.provisioning.target import Target
 
 SERVING, STANDBY, STANDBYS = "the serving router", "a standby router", "every standby router"
-_PLAN = ("tailnet", "vantages.vps.tailnet_address", "routes", "nodes")
-_ROUTER_RETURNS = Timeouts(within=90.0, every=1.0)
+_REQUIRED_INVENTORY_KEYS = ("tailnet", "vantages.vps.tailnet_address", "routes", "nodes")
+_ROUTER_TIMEOUTS = Timeouts(within=90.0, every=1.0)
 _FLAGS = {"RouteAll": "--accept-routes", "AdvertiseRoutes": "--advertise-routes"}
 
 
@@ -56,26 +56,28 @@ def surveyed(target: Target) -> Generator[Survey]:
 def found_by(check: Callable[[Survey], Findings], reason: str) -> Gate[Target]:
     """Return a gate that opens when a tailnet check reports a finding with the given reason."""
 
-    def reasons(target: Target) -> list[str]:
+    def list_reasons(target: Target) -> list[str]:
         with surveyed(target) as survey:
-            return [one.reason for one in check(survey)]
+            return [finding.reason for finding in check(survey)]
 
-    return Gate(reasons, f"the tailnet shows {reason}", lambda found: reason in found)
+    return Gate(
+        list_reasons, f"the tailnet shows {reason}", lambda reported_reasons: reason in reported_reasons
+    )
 
 
-def _members(target: Target) -> tuple[Member, ...]:
+def _list_members(target: Target) -> tuple[Member, ...]:
     with surveyed(target) as survey:
-        found = survey.control.members()
-    if isinstance(found, NetworkFailure):
-        raise OSError(f"the control server does not respond: {found}")
-    return found
+        members = survey.control.members()
+    if isinstance(members, NetworkFailure):
+        raise OSError(f"the control server does not respond: {members}")
+    return members
 
 
-def _member(target: Target, name: str) -> Member:
+def _find_member(target: Target, name: str) -> Member:
     """Return the oldest node of this name."""
-    for one in _members(target):
-        if one.name == name:
-            return one
+    for member in _list_members(target):
+        if member.name == name:
+            return member
     raise LookupError(f"the tailnet has no node {name}")
 
 
@@ -86,7 +88,9 @@ class _InTailnet(FaultKind):
     on: str
 
     def _why_not(self, target: Target, /) -> str | None:
-        return lacking(target.inventory, _PLAN) or (None if reach.lab_of(target) else reach.NO_MACHINES)
+        return lacking(target.inventory, _REQUIRED_INVENTORY_KEYS) or (
+            None if reach.lab_of(target) else reach.NO_MACHINES
+        )
 
     def _where(self, target: Target, /) -> Iterable[str]:
         if self.on not in {SERVING, STANDBY, STANDBYS}:
@@ -99,12 +103,12 @@ class _InTailnet(FaultKind):
                     lambda: survey.vps.status().router(survey.plan.route),
                     bool,
                     expected="the VPS knows a router",
-                    timeouts=_ROUTER_RETURNS,
+                    timeouts=_ROUTER_TIMEOUTS,
                 )
         if peer is None:
             raise LookupError("the VPS knows no router")
-        others = [name for name in survey.plan.routers if name != peer.name]
-        return {SERVING: [peer.name], STANDBY: others[-1:], STANDBYS: others}[self.on]
+        standbys = [name for name in survey.plan.routers if name != peer.name]
+        return {SERVING: [peer.name], STANDBY: standbys[-1:], STANDBYS: standbys}[self.on]
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,20 +120,20 @@ class PreferenceSet(_InTailnet, Change):
 
     def _why_not(self, target: Target) -> str | None:
         if self.on == "vps":
-            return lacking(target.inventory, _PLAN) or None
+            return lacking(target.inventory, _REQUIRED_INVENTORY_KEYS) or None
         return super(PreferenceSet, self)._why_not(target)
 
     def _read(self, target: Target, place: str) -> Any:
-        found: Any = self._client(target, place).preference(self.preference)
-        return found if isinstance(found, bool) else ",".join(found or ())
+        value: Any = self._get_client(target, place).preference(self.preference)
+        return value if isinstance(value, bool) else ",".join(value or ())
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> Any:
         return self.value
 
     def _write(self, target: Target, place: str, value: Any) -> None:
-        self._client(target, place).set(f"{_FLAGS[self.preference]}={str(value).lower()}")
+        self._get_client(target, place).set(f"{_FLAGS[self.preference]}={str(value).lower()}")
 
-    def _client(self, target: Target, place: str) -> Client:
+    def _get_client(self, target: Target, place: str) -> Client:
         if place == "vps":
             return Client(target.vantages["vps"], Planned.of(target.inventory).tailnet.client)
         return clients.client(reach.lab(target), place)
@@ -140,17 +144,19 @@ class ApprovalWithdrawn(_InTailnet, Change):
     """Withdraw approval of the advertised route from the selected routers. Other routes stay approved."""
 
     def _why_not(self, target: Target) -> str | None:
-        return lacking(target.inventory, (*_PLAN, f"credentials.{API_KEY}")) or None
+        return lacking(target.inventory, (*_REQUIRED_INVENTORY_KEYS, f"credentials.{API_KEY}")) or None
 
     def _where(self, target: Target) -> Iterable[str]:
         """Return the routers' node IDs, because node names are not unique."""
         names = super(ApprovalWithdrawn, self)._where(target)
         with surveyed(target) as survey:
-            current = survey.plan.current(_members(target))
+            current = survey.plan.current(_list_members(target))
         return [current[name].id for name in names]
 
     def _read(self, target: Target, place: str) -> Any:
-        return sorted(route for one in _members(target) if one.id == place for route in one.approved)
+        return sorted(
+            route for member in _list_members(target) if member.id == place for route in member.approved
+        )
 
     def _alter(self, target: Target, _place: str, saved: Any) -> Any:
         return [route for route in saved if route != str(target.inventory.routes.advertised)]
@@ -165,30 +171,30 @@ class ControlStopped(FaultKind):
     """Stop the control server on the VPS."""
 
     def _why_not(self, target: Target) -> str | None:
-        return lacking(target.inventory, (*_PLAN, "tailnet.service", "vps")) or None
+        return lacking(target.inventory, (*_REQUIRED_INVENTORY_KEYS, "tailnet.service", "vps")) or None
 
     def _save(self, target: Target, _place: str) -> None:
         if not self._is_reverted(target, "", None):
             raise LookupError("the control server is down already")
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
-        self._order(target, "stop")
+        self._control_service(target, "stop")
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
-        self._order(target, "start")
+        self._control_service(target, "start")
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         with surveyed(target) as survey:
             return not isinstance(survey.control.members(), NetworkFailure)
 
-    def _order(self, target: Target, verb: str) -> None:
+    def _control_service(self, target: Target, verb: str) -> None:
         planned = Planned.of(target.inventory)
         service = str(planned.tailnet.service)
         argv = ["systemctl", verb, service]
         if planned.vps.services == "s6":
             argv = ["s6-svc", *(("-wd", "-d") if verb == "stop" else ("-u",)), f"/run/service/{service}"]
-        if (done := target.vantages["vps"].run(argv, timeout=120.0)).returncode:
-            raise OSError(str(done))
+        if (process := target.vantages["vps"].run(argv, timeout=120.0)).returncode:
+            raise OSError(str(process))
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,7 +204,7 @@ class KeyEnds(_InTailnet):
     days: int
 
     def _save(self, target: Target, place: str) -> str:
-        if (member := _member(target, place)).expires:
+        if (member := _find_member(target, place)).expires:
             raise LookupError(f"the node key of {place} already has an expiry date")
         return member.id
 
@@ -215,15 +221,15 @@ class KeyEnds(_InTailnet):
             clients.join(reach.lab(target), place)
 
     def _is_reverted(self, target: Target, place: str, _saved: str) -> bool:
-        member = _member(target, place)
+        member = _find_member(target, place)
         return member.online and not member.expires
 
 
-def _set_expiry(target: Target, node: str, end: str | None) -> None:
+def _set_expiry(target: Target, node: str, expiry: str | None) -> None:
     """Write a key expiry to the Headscale database, because the 0.26 API can only expire keys immediately."""
     file = reach.lab(target).root(control.HOST) / "var/lib/headscale/db.sqlite"
     with contextlib.closing(sqlite3.connect(file)) as database, database:
-        database.execute("UPDATE nodes SET expiry = ? WHERE id = ?", (end, node))
+        database.execute("UPDATE nodes SET expiry = ? WHERE id = ?", (expiry, node))
 
 
 @dataclass(frozen=True, slots=True)
@@ -231,35 +237,37 @@ class JoinedAgain(_InTailnet):
     """Erase a machine's Tailscale state, as a rebuild does, and join it as a new node."""
 
     def _save(self, target: Target, place: str) -> str:
-        return _member(target, place).id
+        return _find_member(target, place).id
 
     def _inject(self, target: Target, place: str, saved: str) -> None:
-        if not self._newer(target, place, saved):
-            files.keep(self._state(target, place))
-            self._while_stopped(target, place, lambda file: file.write_text("{}"))
+        if not self._list_duplicates(target, place, saved):
+            files.keep(self._get_state_file(target, place))
+            self._edit_state_while_stopped(target, place, lambda file: file.write_text("{}"))
             clients.join(reach.lab(target), place)
 
     def _revert(self, target: Target, place: str, saved: str) -> None:
-        self._while_stopped(target, place, files.restore)
+        self._edit_state_while_stopped(target, place, files.restore)
         with surveyed(target) as survey:
-            for one in self._newer(target, place, saved):
-                survey.control.remove(one.id)
-        files.forget(self._state(target, place))
+            for member in self._list_duplicates(target, place, saved):
+                survey.control.remove(member.id)
+        files.forget(self._get_state_file(target, place))
 
     def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
-        return [(one.id, one.online) for one in _members(target) if one.name == place] == [(saved, True)]
+        return [(member.id, member.online) for member in _list_members(target) if member.name == place] == [
+            (saved, True)
+        ]
 
-    def _newer(self, target: Target, place: str, saved: str) -> list[Member]:
-        return [one for one in _members(target) if one.name == place and one.id != saved]
+    def _list_duplicates(self, target: Target, place: str, saved: str) -> list[Member]:
+        return [member for member in _list_members(target) if member.name == place and member.id != saved]
 
-    def _state(self, target: Target, place: str) -> Path:
+    def _get_state_file(self, target: Target, place: str) -> Path:
         return reach.lab(target).root(place) / clients.STATE.lstrip("/")
 
-    def _while_stopped(self, target: Target, place: str, change: Callable[[Path], object]) -> None:
+    def _edit_state_while_stopped(self, target: Target, place: str, change: Callable[[Path], object]) -> None:
         machine, service = control.machine(reach.lab(target), place), f"/run/service/{clients.PROGRAM}"
         machine.run(["s6-svc", "-wd", "-d", service])
         try:
-            change(self._state(target, place))
+            change(self._get_state_file(target, place))
         finally:
             machine.run(["s6-svc", "-u", service])
 
@@ -272,17 +280,19 @@ class FullSegmentsInvited(_InTailnet, Change):
     """
 
     def _read(self, target: Target, place: str) -> bool:
-        return "advmss" in reach.within(target, place, "ip", "route", "show", *self._route(target))
+        return "advmss" in reach.within(
+            target, place, "ip", "route", "show", *self._build_route_arguments(target)
+        )
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> bool:
         return True
 
     def _write(self, target: Target, place: str, value: Any) -> None:
         if value != self._read(target, place):
-            words = ("add" if value else "del", *self._route(target), "advmss", "1460")
-            reach.within(target, place, "ip", "route", *words)
+            arguments = ("add" if value else "del", *self._build_route_arguments(target), "advmss", "1460")
+            reach.within(target, place, "ip", "route", *arguments)
 
-    def _route(self, target: Target) -> tuple[str, ...]:
+    def _build_route_arguments(self, target: Target) -> tuple[str, ...]:
         return (f"{target.inventory.vips.dns}/32", "dev", clients.INTERFACE, "table", "52")
 
 
@@ -296,15 +306,15 @@ class Certificate:
         """Replace the certificate in this file."""
         authority = control.files(reach.lab(target).state)[AUTHORITY]
         old = x509.load_pem_x509_certificate(file.read_bytes())
-        key, signer = (private_key(one.with_suffix(".key").read_bytes()) for one in (file, authority))
+        key, signer = (private_key(path.with_suffix(".key").read_bytes()) for path in (file, authority))
         if not (
             isinstance(key, ec.EllipticCurvePrivateKey) and isinstance(signer, ec.EllipticCurvePrivateKey)
         ):
             raise OSError(f"{file} is not a lab certificate")
-        made = certificates.begun(old.subject, old.issuer, key, self.valid)
+        builder = certificates.begun(old.subject, old.issuer, key, self.valid)
         for extension in old.extensions:
-            made = made.add_extension(extension.value, extension.critical)
-        file.write_bytes(made.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
+            builder = builder.add_extension(extension.value, extension.critical)
+        file.write_bytes(builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
 
 
 def another_noise_key(_target: Target, file: Path) -> None:

@@ -28,7 +28,7 @@ class Together:
 
     def available(self, target: Target) -> str | None:
         """Return why the first unavailable part cannot be injected, or None."""
-        return next((why for part in self.parts if (why := part.available(target))), None)
+        return next((reason for part in self.parts if (reason := part.available(target))), None)
 
     def before(self, target: Target) -> SavedState:
         """Return the saved state of every part."""
@@ -36,17 +36,20 @@ class Together:
 
     def inject(self, target: Target, memo: SavedState) -> None:
         """Inject the parts in order."""
-        for part, own in self._with(memo):
-            method(part, "inject", "break_")(target, own)
+        for part, part_state in self._pair_with_state(memo):
+            method(part, "inject", "break_")(target, part_state)
 
     def revert(self, target: Target, memo: SavedState) -> None:
         """Revert the parts in reverse order."""
-        for part, own in reversed(list(self._with(memo))):
-            method(part, "revert", "mend")(target, own)
+        for part, part_state in reversed(list(self._pair_with_state(memo))):
+            method(part, "revert", "mend")(target, part_state)
 
     def reverted(self, target: Target, memo: SavedState) -> bool:
         """Return whether all parts are reverted."""
-        return all(method(part, "reverted", "mended")(target, own) for part, own in self._with(memo))
+        return all(
+            method(part, "reverted", "mended")(target, part_state)
+            for part, part_state in self._pair_with_state(memo)
+        )
 
-    def _with(self, memo: SavedState) -> Iterator[tuple[Kind, SavedState]]:
+    def _pair_with_state(self, memo: SavedState) -> Iterator[tuple[Kind, SavedState]]:
         return zip(self.parts, memo["parts"], strict=True)

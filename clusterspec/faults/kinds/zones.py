@@ -24,8 +24,8 @@ VPS = "the VPS"
 KIND = "kind"
 Json = dict[str, Any]
 NOWHERE = "the inventory has no [dns]"
-_OF_TYPE = re.compile(r"^(\S+)\t(\d+)\tIN\t(\S+)\t(.*)$", re.MULTILINE)
-_SOA = threading.Lock()
+_RECORD_LINE = re.compile(r"^(\S+)\t(\d+)\tIN\t(\S+)\t(.*)$", re.MULTILINE)
+_SOA_LOCK = threading.Lock()
 """Serializes SOA updates between concurrent faults: pdnsutil rewrites the whole SOA to increase the serial."""
 
 
@@ -62,36 +62,39 @@ class ZoneChanged(Change):
 
     def _read(self, target: Target, at: str) -> Json:
         zone = target.inventory.cluster.domain
-        if rrset := _rrset(at):
-            return _records(target, zone, *rrset)
+        if rrset := _parse_rrset(at):
+            return _read_rrset(target, zone, *rrset)
         if at == KIND:
-            found = powerdns.zone_kind(place(target, self.server), zone).lower()
-            return {"values": [{"master": "primary", "slave": "secondary"}.get(found, found)]}
-        mark = f"{at} = "
-        printed = run(target, CLUSTER, "pdnsutil", "get-meta", zone, at).splitlines()
-        lines = [line.removeprefix(mark) for line in printed if line.startswith(mark)]
-        return {"values": [each.strip() for line in lines for each in line.split(",") if each.strip()]}
+            zone_kind = powerdns.zone_kind(place(target, self.server), zone).lower()
+            return {"values": [{"master": "primary", "slave": "secondary"}.get(zone_kind, zone_kind)]}
+        prefix = f"{at} = "
+        output_lines = run(target, CLUSTER, "pdnsutil", "get-meta", zone, at).splitlines()
+        lines = [line.removeprefix(prefix) for line in output_lines if line.startswith(prefix)]
+        return {"values": [value.strip() for line in lines for value in line.split(",") if value.strip()]}
 
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
         values = saved["values"] if self.changes else [filled(target, value) for value in self.values]
-        for pattern, becomes in self.changes:
-            wanted, instead = filled(target, pattern, escaped=True), filled(target, becomes)
-            values = [re.sub(wanted, instead, value) for value in values]
+        for pattern, replacement in self.changes:
+            expanded_pattern, expanded_replacement = (
+                filled(target, pattern, escaped=True),
+                filled(target, replacement),
+            )
+            values = [re.sub(expanded_pattern, expanded_replacement, value) for value in values]
         return {**saved, "values": values}
 
     def _write(self, target: Target, place: str, value: Json) -> None:
-        zone, values, rrset = target.inventory.cluster.domain, value["values"], _rrset(place)
+        zone, values, rrset = target.inventory.cluster.domain, value["values"], _parse_rrset(place)
         if not rrset:
-            words = ("set-kind", zone) if place == KIND else ("set-meta", zone, place)
-            run(target, self.server, "pdnsutil", *words, *values)
+            arguments = ("set-kind", zone) if place == KIND else ("set-meta", zone, place)
+            run(target, self.server, "pdnsutil", *arguments, *values)
         elif not values:
             run(target, CLUSTER, "pdnsutil", "delete-rrset", zone, *rrset)
         else:
-            with _SOA:
-                later = [_later(target, each) for each in values] if _is_soa(place) else values
-                run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *rrset, value["ttl"], *later)
+            with _SOA_LOCK:
+                new_values = [_increase_serial(target, soa) for soa in values] if _is_soa(place) else values
+                run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *rrset, value["ttl"], *new_values)
         if rrset and not _is_soa(place):
-            with _SOA:
+            with _SOA_LOCK:
                 run(target, CLUSTER, "pdnsutil", "increase-serial", zone)
 
     def _revert(self, target: Target, place: str, saved: Json) -> None:
@@ -101,18 +104,20 @@ class ZoneChanged(Change):
         if self.server == VPS or (_is_soa(place) and target.inventory.vps is not None):
             # After a fault in the SOA refresh, the secondary would otherwise wait for hours.
             run(target, VPS, "pdns_control", "retrieve", target.inventory.cluster.domain)
-        hold = reach.processes(target)
-        if self.restarts and hold is not None:
+        processes = reach.processes(target)
+        if self.restarts and processes is not None:
             program = filled(target, self.restarts)
-            hold.stop("vps", program)
-            hold.start("vps", program)
+            processes.stop("vps", program)
+            processes.start("vps", program)
 
     def _settled(self, target: Target, _place: str) -> bool:
         return self.server == CLUSTER or in_step(target)  # a secondary must also have the current serial
 
     def _same(self, one: Json, other: Json) -> bool:
         values = (one["values"], other["values"])
-        left, right = (map(_without_serial, each) for each in values) if _is_soa(self.what) else values
+        left, right = (
+            (map(_strip_serial, soa_values) for soa_values in values) if _is_soa(self.what) else values
+        )
         return list(left) == list(right)
 
 
@@ -129,12 +134,14 @@ class SerialReset(ZoneChanged):
     def _inject(self, target: Target, place: str, saved: Json) -> None:
         changed = self._alter(target, place, saved)
         zone, (soa,) = target.inventory.cluster.domain, changed["values"]
-        with _SOA:
+        with _SOA_LOCK:
             run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *place.split(), changed["ttl"], soa)
 
     def _is_reverted(self, target: Target, place: str, saved: Json) -> bool:
-        now, before = (int(each["values"][0].split()[2]) for each in (self._read(target, place), saved))
-        return not serials.newer(before, now) and self._settled(target, place)
+        current_serial, original_serial = (
+            int(rrset["values"][0].split()[2]) for rrset in (self._read(target, place), saved)
+        )
+        return not serials.newer(original_serial, current_serial) and self._settled(target, place)
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,41 +155,43 @@ class RefreshChanged(Change):
         return (filled(target, self.zone),)
 
     def _read(self, target: Target, place: str) -> str:
-        (soa,) = _records(target, place, "@", "SOA")["values"]
+        (soa,) = _read_rrset(target, place, "@", "SOA")["values"]
         return soa.split()[3]
 
     def _alter(self, _target: Target, _place: str, _saved: str) -> str:
         return str(self.seconds)
 
     def _write(self, target: Target, place: str, value: str) -> None:
-        found = _records(target, place, "@", "SOA")
-        server, mailbox, number, _, *timers = found["values"][0].split()
-        soa = " ".join((server, mailbox, str(int(number) + 1), value, *timers))
-        run(target, CLUSTER, "pdnsutil", "replace-rrset", place, "@", "SOA", found["ttl"], soa)
+        rrset = _read_rrset(target, place, "@", "SOA")
+        server, mailbox, current_serial, _, *timers = rrset["values"][0].split()
+        soa = " ".join((server, mailbox, str(int(current_serial) + 1), value, *timers))
+        run(target, CLUSTER, "pdnsutil", "replace-rrset", place, "@", "SOA", rrset["ttl"], soa)
         run(target, VPS, "pdns_control", "retrieve", place)
 
 
-def _rrset(what: str) -> tuple[str, ...]:
+def _parse_rrset(zone_property: str) -> tuple[str, ...]:
     """Split "NAME TYPE" into name and type. Return an empty tuple if the property is not an RRset."""
-    return tuple(what.split()) if " " in what else ()
+    return tuple(zone_property.split()) if " " in zone_property else ()
 
 
-def _is_soa(what: str) -> bool:
-    return what.endswith(" SOA")
+def _is_soa(zone_property: str) -> bool:
+    return zone_property.endswith(" SOA")
 
 
-def _records(target: Target, zone: str, relative: str, rdtype: str) -> Json:
+def _read_rrset(target: Target, zone: str, relative: str, rdtype: str) -> Json:
     name = zone if relative == "@" else f"{relative}.{zone}"
-    listed = _OF_TYPE.findall(run(target, CLUSTER, "pdnsutil", "list-zone", zone))
-    found = sorted(
-        (ttl, value) for owner, ttl, each, value in listed if owner.rstrip(".") == name and each == rdtype
+    all_records = _RECORD_LINE.findall(run(target, CLUSTER, "pdnsutil", "list-zone", zone))
+    records = sorted(
+        (ttl, value)
+        for owner, ttl, record_type, value in all_records
+        if owner.rstrip(".") == name and record_type == rdtype
     )
-    return {"ttl": found[0][0] if found else "60", "values": [value for _, value in found]}
+    return {"ttl": records[0][0] if records else "60", "values": [value for _, value in records]}
 
 
-def _without_serial(soa: str) -> list[str]:
-    words = soa.split()
-    return words[:2] + words[3:]
+def _strip_serial(soa: str) -> list[str]:
+    fields = soa.split()
+    return fields[:2] + fields[3:]
 
 
 def place(target: Target, at: str) -> Vantage:
@@ -196,36 +205,38 @@ def place(target: Target, at: str) -> Vantage:
 
 def run(target: Target, at: str, *argv: str) -> str:
     """Run a PowerDNS command and return its output. Raises OSError if it fails, or CannotObserve."""
-    where = place(target, at)
-    done = where.run(argv)
-    if done.returncode != 0:
-        raise OSError(f"`{shlex.join(argv)}` on {where.name}: {done.stderr.strip() or done.stdout.strip()}")
-    return done.stdout
+    vantage = place(target, at)
+    process = vantage.run(argv)
+    if process.returncode != 0:
+        raise OSError(
+            f"`{shlex.join(argv)}` on {vantage.name}: {process.stderr.strip() or process.stdout.strip()}"
+        )
+    return process.stdout
 
 
 def in_step(target: Target) -> bool:
     """Return whether the VPS has the primary's serial. Raises CannotObserve."""
-    ours, theirs = serial(target, "primary"), serial(target, "VPS")
-    return not serials.newer(ours, theirs)
+    primary_serial, vps_serial = serial(target, "primary"), serial(target, "VPS")
+    return not serials.newer(primary_serial, vps_serial)
 
 
 def serial(target: Target, which: str) -> int:
     """Return the serial of "primary" or "VPS"."""
     inventory = target.inventory
-    looking, server = (
+    vantage_name, server = (
         ("workstation", inventory.vips.dns)
         if which == "primary"
         else ("internet", inventory.vantages["vps"].address)
     )
-    answer = query(target.vantages[looking], str(server), inventory.cluster.domain, "SOA")
+    answer = query(target.vantages[vantage_name], str(server), inventory.cluster.domain, "SOA")
     soa = serials.soa(answer) if isinstance(answer, Answer) else None
     if soa is None:
-        raise CannotObserve(f"the serial of the {which}", target.vantages[looking].name, str(answer))
+        raise CannotObserve(f"the serial of the {which}", target.vantages[vantage_name].name, str(answer))
     return soa.serial
 
 
-def _later(target: Target, value: str) -> str:
+def _increase_serial(target: Target, value: str) -> str:
     """Return the SOA value with a serial that is higher than on both the primary and the VPS."""
-    words = value.split()
-    words[2] = str(max(serial(target, which) for which in ("primary", "VPS")) + 1)
-    return " ".join(words)
+    fields = value.split()
+    fields[2] = str(max(serial(target, server) for server in ("primary", "VPS")) + 1)
+    return " ".join(fields)
