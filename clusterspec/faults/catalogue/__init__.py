@@ -1,10 +1,10 @@
-"""The faults, by the chapter that they break; `clusterspec faults list` lists them.
+"""The fault catalogue, grouped by category. Run `clusterspec faults list` to see all faults.
 
-Every constant of type Fault in a module of this package is found.
+Every `Fault` constant in a module of this package is discovered automatically.
 
-The lab cannot have a node with a wrong clock: its hosts share the clock of their machine. Every fault that makes a node
-unreachable turns the comparison of the clocks red, libfaketime shifts the clock of the identity provider's pod, and the
-incident node-clock-off reads every node's clock.
+No fault skews a node's clock, because lab nodes share the host's clock. Instead, every fault that makes a node
+unreachable fails the clock comparison, libfaketime shifts the clock in the identity provider's pod, and the known
+issue node-clock-off reads every node's clock.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from clusterspec.faults.fault import Fault
 
 
 def discover() -> Mapping[str, Fault]:
-    """Return all faults of the catalogue by their slugs, sorted.
+    """Return all faults in the catalogue, keyed and sorted by slug.
 
     Raises:
         ValueError: two faults have the same slug.
@@ -33,7 +33,7 @@ def discover() -> Mapping[str, Fault]:
 
 
 def relation() -> Mapping[str, tuple[str, ...]]:
-    """Return the patterns of scenarios that may fail, by the slug of the cause."""
+    """Map each root cause to the patterns of the scenarios that it can make fail."""
     found: dict[str, tuple[str, ...]] = {}
     for fault in discover().values():
         found[fault.cause] = (*found.get(fault.cause, ()), *fault.must_fail, *fault.may_fail)
@@ -41,7 +41,7 @@ def relation() -> Mapping[str, tuple[str, ...]]:
 
 
 def causes(scenario: Name) -> tuple[str, ...]:
-    """Return the causes of the faults with which a scenario must fail."""
+    """Return the root causes of all faults that must make a scenario fail."""
     return tuple(dict.fromkeys(each.cause for each in discover().values() if each.turns(scenario)))
 
 

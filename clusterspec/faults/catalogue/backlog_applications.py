@@ -1,4 +1,4 @@
-"""Faults of the applications in the variant `backlog` of the lab, and of the stand-ins of those that it cannot have."""
+"""Faults in the applications of the `backlog` lab variant, including applications that are only simulated."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ TUNNEL_NAMES_LEAKED = Fault(
             _qbittorrent({"tunnel.sh": (_beside_tunnel("{cluster.service_network}"),)}),
         )
     ),
-    says="qBittorrent asks the cluster's DNS, beside the tunnel",
+    says="qBittorrent queries the cluster DNS, bypassing the VPN tunnel",
     cause="TunnelBypassed",
     object="Pod media/qbittorrent-*",
     must_fail=("planned-torrents-by-vpn",),
@@ -92,7 +92,7 @@ TUNNEL_BYPASSED = Fault(
     kind=_qbittorrent(
         {"tunnel.sh": (_beside_tunnel("{vantages.vps.address}"),), "qBittorrent.conf": (("=wg0$", "=eth0"),)}
     ),
-    says="qBittorrent's tunnel is up, and its downloads go beside it",
+    says="qBittorrent's VPN tunnel is up, but downloads bypass it",
     cause="TunnelBypassed",
     object="Pod media/qbittorrent-*",
     must_fail=("planned-torrents-by-vpn",),
@@ -102,7 +102,7 @@ TUNNEL_BYPASSED = Fault(
 ACTIVITYWATCH_LOGIN_REMOVED = Fault(
     slug="activitywatch_login_removed",
     kind=_opened("activitywatch", "activitywatch"),
-    says="ActivityWatch's Ingress asks for no login",
+    says="the ActivityWatch Ingress does not require a login",
     cause="DataOpenToStrangers",
     object="Host activitywatch.*",
     must_fail=("planned-activitywatch",),
@@ -112,7 +112,7 @@ ACTIVITYWATCH_LOGIN_REMOVED = Fault(
 DRIVE_DELETIONS_FOLLOWED = Fault(
     slug="drive_deletions_followed",
     kind=_drive(" --backup-dir=.*", ""),
-    says="the backup deletes what is deleted in the Drive",
+    says="files deleted from the Drive are also deleted from the backup",
     cause="FileLost",
     object="CronJob drive-backup/drive-backup",
     must_fail=("planned-drive-backup",),
@@ -121,7 +121,7 @@ DRIVE_DELETIONS_FOLLOWED = Fault(
 BAZEL_CACHE_OPENED = Fault(
     slug="bazel_cache_opened",
     kind=_arguments("bazel-remote", "bazel-remote", TextReplaced((("(--htpasswd_file=).*", r"\1"),))),
-    says="Bazel's cache asks for no password",
+    says="the Bazel cache does not require a password",
     cause="DataOpenToStrangers",
     object="Host bazel-remote-cache.*",
     must_fail=("planned-bazel-cache-strangers",),
@@ -131,7 +131,7 @@ BAZEL_CACHE_OPENED = Fault(
 BAZEL_CACHE_LIMITED = Fault(
     slug="bazel_cache_limited",
     kind=_arguments("bazel-remote", "bazel-remote", Also(("--max_blob_size=16",))),
-    says="Bazel's cache takes no file of more than 16 bytes",
+    says="the Bazel cache rejects files larger than 16 bytes",
     cause="DataNotStored",
     object="Host bazel-remote-cache.*",
     must_fail=("planned-bazel-cache",),
@@ -142,7 +142,7 @@ APPLICATION_LOGINS_REMOVED = Fault(
     kind=Together(
         (_opened("media", "stand-ins"), _opened("media", "qbittorrent"), _opened("syncthing", "syncthing"))
     ),
-    says="the Ingresses of Syncthing, qBittorrent and the stand-ins ask for no login",
+    says="the Ingresses of Syncthing, qBittorrent and the simulated applications do not require a login",
     cause="LoginNotStarted",
     object="Host *",
     must_fail=tuple(f"planned-service-login[{name}]" for name in (*_STAND_INS, "qBittorrent", "Syncthing")),
@@ -152,7 +152,7 @@ APPLICATION_LOGINS_REMOVED = Fault(
 APPLICATION_ANSWERS_REMOVED = Fault(
     slug="application_answers_removed",
     kind=Together(tuple(_arguments("media", name.lower(), Also(("-h", "/bin"))) for name in _STAND_INS)),
-    says="the stand-ins of applications are ready, and lack their answers",
+    says="the simulated applications are Ready but do not serve their expected responses",
     cause="ApplicationUnhealthy",
     object="Pod media/*",
     must_fail=tuple(f"planned-service[{name}, {purpose}]" for name, purpose in _STAND_INS.items()),
@@ -163,7 +163,7 @@ MEDIA_VOLUMES_REMOVED = Fault(
     kind=Together(
         tuple(_pods("media", name, _WITHOUT_VOLUME) for name in ("radarr", "sonarr", "prowlarr", "bazarr"))
     ),
-    says="the stand-ins of the *arr programs keep their files in an emptyDir",
+    says="the simulated *arr applications store their files in an emptyDir",
     cause="NotYetBuilt",
     object="Pod media/*",
     must_fail=(

@@ -1,4 +1,4 @@
-"""Faults of the backlog's names, websites and traces."""
+"""DNS, website and tracing faults in the `backlog` lab variant."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ VPS_API_CLOSED = Fault(
     kind=network.NetworkChanged(
         "vps", "iptables filter INPUT -s 100.64.0.0/10 -p tcp --dport 8081 -j REJECT"
     ),
-    says="the VPS refuses the tailnet's connections to the API of its name server",
+    says="the VPS rejects connections from the tailnet to its name server API",
     cause="UnexpectedDnsAnswer",
     object="Zone direct.{dns.parent}",
     must_fail=("planned-vps-direct-updates",),
@@ -33,7 +33,7 @@ PROVIDER_API_CLOSED = Fault(
 SHORT_REFRESH_LOST = Fault(
     slug="short_refresh_lost",
     kind=zones.RefreshChanged("soon.{cluster.domain}", 10800),
-    says="the zone with the short refresh interval has one of three hours again",
+    says="a zone's short SOA refresh interval is reset to three hours",
     cause="NotYetBuilt",
     object="Zone soon.{cluster.domain}",
     must_fail=("planned-short-refresh",),
@@ -61,7 +61,7 @@ WEBSITE_STAYS_ON_VPS = Fault(
         ((" cluster;", " own_sites;"),),
         restarts="{vps.proxy}",
     ),
-    says="the VPS answers for the parent domain itself",
+    says="the VPS serves the parent domain's website itself instead of forwarding to the cluster",
     cause="UnexpectedCertificate",
     object="Host {dns.parent}",
     must_fail=("planned-own-website",),
@@ -80,7 +80,7 @@ WEBSITE_SOURCE_SUSPENDED = Fault(
 COMPONENT_WITH_WRONG_PORT = Fault(
     slug="component_with_wrong_port",
     kind=git.TextCommitted("k8s/components/https/ingress.yaml", "number: 80", "number: 81"),
-    says="the component's Ingress leads to a port that the Service does not have",
+    says="the component's Ingress points to a port that the Service does not have",
     cause="ServicePortNotFound",
     object="Ingress */line-*",
     must_fail=("planned-https-transformer",),

@@ -1,4 +1,4 @@
-"""Faults of the variant `backlog`: rotation, caches, volumes, the sandbox, and what the repository automates."""
+"""Faults in the `backlog` lab variant: secret rotation, caches, volumes, sandboxing and repository automation."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _ORPHAN = "pvc-00000000-0000-0000-0000-000000000000_of_an_earlier_cluster"
 
 
 def _in_checkout(path: str, text: str, by: str) -> files.FileMade:
-    """A file of the operator's checkout has another text."""
+    """Return a fault kind that replaces text in a file of the operator's checkout."""
     return files.FileMade(files.LAYER_00, f"workspace/platform/{path}", _replacing(text, by))
 
 
@@ -82,7 +82,7 @@ SECRET_NOT_FROM_VAULT = Fault(
             ),
         )
     ),
-    says="an ExternalSecret has its value from a generator, and keeps it for a year",
+    says="an ExternalSecret gets its value from a generator and refreshes it only once a year",
     cause="NotFromVault",
     object="ExternalSecret ledger/generated",
     must_fail=("planned-secrets-from-vault",),
@@ -95,7 +95,7 @@ SECRET_REFRESHED_YEARLY = Fault(
         "/apis/external-secrets.io/v1beta1/namespaces/ledger/externalsecrets/database",
         {"spec": {"refreshInterval": "8760h"}},
     ),
-    says="a change of a password in Vault would take a year to reach its Secret",
+    says="a password change in Vault takes up to a year to reach its Secret",
     cause="NotYetBuilt",
     object="ExternalSecret ledger/database",
     must_fail=("planned-secrets-refreshed-daily",),
@@ -104,7 +104,7 @@ SECRET_REFRESHED_YEARLY = Fault(
 ONE_CACHE_SKIPPED = Fault(
     slug="one_cache_skipped",
     kind=files.FileChanged(on="first worker", paths=(_QUAY,), changes=_DISTRUSTED),
-    says="the first worker does not trust the cache's certificate for one registry, and pulls past it",
+    says="the first worker does not trust the cache's certificate for one registry, and bypasses the cache",
     cause="ImageNotCached",
     object="Registry quay.example",
     must_fail=(_CACHED,),
@@ -123,7 +123,7 @@ ONE_CACHE_DISTRUSTED = Fault(
 UPSTREAM_REGISTRIES_DOWN = Fault(
     slug="upstream_registries_down",
     kind=process.ProgramInterrupted("registry", "internet"),
-    says="no public registry accepts a connection",
+    says="all public registries refuse connections",
     cause="ImagePullBackOff",
     object="Pod */first-*",
     must_fail=(_CACHED,),
@@ -133,7 +133,7 @@ UPSTREAM_REGISTRIES_DOWN = Fault(
 SHARED_VOLUMES_UNSHARED = Fault(
     slug="shared_volumes_unshared",
     kind=storage.DISKS_UNSHARED.kind,
-    says="the shared volumes are folders that each node has for itself",
+    says="the shared volumes are backed by node-local directories",
     cause="WritesNotShared",
     object="StorageClass moving",
     must_fail=("planned-shared-volume",),
@@ -145,7 +145,7 @@ SANDBOX_IS_RUNC = Fault(
     kind=kubernetes.ObjectChanged(
         "/apis/node.k8s.io/v1/runtimeclasses/gvisor", {"handler": "runc"}, anew=True
     ),
-    says="the RuntimeClass gvisor has the ordinary runtime as its handler",
+    says="the gvisor RuntimeClass uses the runc handler",
     cause="NotSandboxed",
     object="RuntimeClass gvisor",
     must_fail=("planned-sandbox",),
@@ -154,7 +154,7 @@ SANDBOX_IS_RUNC = Fault(
 VOLUME_ORPHANED = Fault(
     slug="volume_orphaned",
     kind=files.FileMade(files.HYPERVISOR, _ORPHAN, lambda _, file: file.touch()),
-    says="the hypervisor has a volume of an earlier cluster",
+    says="the hypervisor has a volume left over from an earlier cluster",
     cause="VolumeOrphaned",
     object=f"Volume {_ORPHAN}",
     must_fail=("planned-no-orphaned-volume",),
@@ -163,7 +163,7 @@ VOLUME_ORPHANED = Fault(
 HOOK_IGNORES_VIOLATIONS = Fault(
     slug="hook_ignores_violations",
     kind=_in_checkout(".githooks/pre-commit", 'HEAD "$staged"', 'HEAD "$staged" | cat'),
-    says="the hook prints the violations of a commit through a pipe, which hides their status",
+    says="the pre-commit hook pipes the output of its check, which hides the exit status",
     cause="TwoOwnersAccepted",
     object="Repository",
     must_fail=("planned-ownership-hook",),
@@ -174,7 +174,7 @@ KEYS_REPLACED_ALWAYS = Fault(
     kind=_in_checkout(
         "terraform/tailnet-keys/main.tf", "triggers_replace = each.value", "triggers_replace = timestamp()"
     ),
-    says="every apply would create new keys for the tailnet",
+    says="every Terraform apply creates new tailnet keys",
     cause="KeyMadeAgain",
     object="Block terraform_data.key*",
     must_fail=("planned-tailnet-keys-on-demand",),
@@ -183,7 +183,7 @@ KEYS_REPLACED_ALWAYS = Fault(
 LINT_RULES_DISABLED = Fault(
     slug="lint_rules_disabled",
     kind=_in_checkout(".tflint.hcl", 'providers" {\n  enabled = true', 'providers" {\n  enabled = false'),
-    says="the settings of TFLint disable its rules about providers",
+    says="the TFLint configuration disables the provider rules",
     cause="LintRuleOff",
     object="File .tflint.hcl",
     must_fail=("planned-tflint-rules",),

@@ -1,4 +1,4 @@
-"""Faults of data and its backups. The lab runs neither VolSync nor Longhorn: these objects stand in for theirs."""
+"""Data and backup faults. The lab runs neither VolSync nor Longhorn, so their resources are simulated."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ BACKUP_WITHOUT_SOURCE = Fault(
         {"volumeMounts": [{"name": "files", "mountPath": "/files", "readOnly": True}]},
         volumes=[{"name": "files", "persistentVolumeClaim": {"claimName": "renamed"}}],
     ),
-    says="the claim that a CronJob backs up does not exist",
+    says="the PVC that a CronJob backs up does not exist",
     cause="NotFound",
     object=f"PersistentVolumeClaim {HERE}/renamed",
     must_fail=("backups-work",),
@@ -44,7 +44,7 @@ BACKUP_STUCK = Fault(
             ),
         )
     ),
-    says="a sync of VolSync began long ago and has not ended",
+    says="a VolSync sync started long ago and has not finished",
     cause="BackupHangs",
     object=f"ReplicationSource {HERE}/stuck",
     must_fail=("backups-work",),
@@ -90,7 +90,7 @@ VOLUME_FOLDER_DELETED = Fault(
             ),
         )
     ),
-    says="the folder that a running container has mounted is deleted",
+    says="a directory is deleted while a running container has it mounted",
     cause="VolumeFolderDeleted",
     object=f"PersistentVolumeClaim {HERE}/emptied",
     must_fail=("claims-mounted",),
@@ -107,7 +107,7 @@ POOL_NEARLY_FULL = Fault(
             status={"diskStatus": {"ssd": {"storageMaximum": 100 * 2**30, "storageAvailable": 2**30}}},
         )
     ),
-    says="a disk of Longhorn is nearly full",
+    says="a Longhorn disk is nearly full",
     cause="StoragePoolNearlyFull",
     object="Node full",
     must_fail=("pools-left",),

@@ -1,4 +1,4 @@
-"""Faults of certificates: of the wrong ACME environment, expired, or never issued."""
+"""Faults in which certificates are expired, never issued, or from the wrong ACME environment."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _TESTSSL = "testssl-clean"
 STAGING_IN_PRODUCTION = Fault(
     slug="staging_in_production",
     kind=certificates.OtherAuthority("test-app"),
-    says="the issuer uses staging, and a website has a certificate from it",
+    says="the issuer uses the ACME staging environment, and a website serves a staging certificate",
     cause="profile-mixed",
     object="ClusterIssuer {acme.issuer}",
     must_fail=(
@@ -127,9 +127,9 @@ DNS01_RECORD_LATE = Fault(
 )
 STAGING_UNREACHABLE = Fault(
     slug="staging_unreachable",
-    # Stopped, it would lose its root certificate.
+    # Pause Pebble, because stopping it would discard its root certificate.
     kind=process.ProgramInterrupted("pebble-staging", "internet", by="pause"),
-    says="the ACME environment that is not in use does not answer",
+    says="the inactive ACME environment does not respond",
     cause="AccountNotRegistered",
     object="ClusterIssuer {acme.issuer}",
     must_fail=("certificates/switch",),

@@ -1,4 +1,4 @@
-"""Faults of Cilium, in the variant `cilium` of the lab."""
+"""Cilium faults, for the `cilium` lab variant."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _WITH_NEW_PODS = (
     "certificates/*",
     "gitops/*",
 )
-"""Chapters whose scenarios start pods, on any node."""
+"""Categories whose scenarios may start pods on any node."""
 _UNKNOWN = "unknown-to-cilium"
 _ADMISSION = "admissionregistration.k8s.io/v1"
 _NEW_ENDPOINT = {
@@ -52,7 +52,7 @@ CILIUM_AGENT_MISSING = Fault(
             }
         },
     ),
-    says="the DaemonSet of Cilium's agents leaves out the last worker",
+    says="the Cilium agent DaemonSet excludes the last worker",
     cause="NoAgent",
     object="Node {name of last worker}",
     must_fail=("cilium-agents-healthy", "cilium-replaces-kube-proxy"),
@@ -77,7 +77,7 @@ CILIUM_ENDPOINT_DELETED = Fault(
     slug="cilium_endpoint_deleted",
     kind=Together(
         (
-            # The agent would write it again within seconds.
+            # Without this policy, the agent would recreate the CiliumEndpoint within seconds.
             _admission(
                 "ValidatingAdmissionPolicy",
                 "validatingadmissionpolicies",
@@ -115,29 +115,29 @@ CILIUM_ENDPOINT_DELETED = Fault(
 CILIUM_ROUTE_MISSING = Fault(
     slug="cilium_route_missing",
     kind=network.NetworkChanged("first control-plane node", "unreachable {pods of first worker}"),
-    says="the first control-plane node has no route to the addresses that Cilium has given to the first worker",
+    says="the first control-plane node has no route to the first worker's Cilium pod CIDR",
     cause="PeerUnreachable",
     object="Node {name of first control-plane node}",
     must_fail=("nodes-reach-each-other",),
-    # The API VIP may be on that node, whose API server then reaches no webhook there.
+    # If that node holds the API VIP, the active API server cannot reach webhooks on the first worker.
     may_fail=(*_WITH_NEW_PODS, "observability/metrics_server"),
     variant="cilium",
 )
 KUBE_PROXY_NOT_REPLACED = Fault(
     slug="kube_proxy_not_replaced",
     kind=cilium.AgentConfigured("first control-plane node", "kube-proxy-replacement", "false"),
-    says="the agent of the first control-plane node leaves Services to a kube-proxy that does not run",
+    says="kube-proxy replacement is disabled on the first control-plane node, and kube-proxy is not running",
     cause="KubeProxyNotReplaced",
     object="Node {name of first control-plane node}",
     must_fail=("cilium-replaces-kube-proxy",),
-    # That node may announce an address of MetalLB.
+    # The affected node may be announcing a MetalLB address.
     may_fail=(*_WITH_NEW_PODS, "identity/*"),
     variant="cilium",
 )
 POLICIES_NOT_ENFORCED = Fault(
     slug="policies_not_enforced",
     kind=cilium.AgentConfigured("last worker", "enable-policy", "never"),
-    says="the agent of the last worker enforces no policy",
+    says="the Cilium agent on the last worker does not enforce network policies",
     cause="PolicyNotEnforced",
     object="Node {name of last worker}",
     must_fail=("policy-denies", "policy-admits-only-its-client"),

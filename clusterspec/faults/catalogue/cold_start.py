@@ -1,4 +1,4 @@
-"""Faults that a running platform does not feel, and that keep it from starting after a power cut."""
+"""Faults that do not affect a running platform but prevent it from starting after a power outage."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ RESOLVER_IN_CLUSTER = Fault(
     slug="resolver_in_cluster",
     kind=Together(
         (
-            # A pod keeps the resolvers that its node had at its start, so the reverting has to restart these.
+            # A pod keeps the resolvers that its node had when the pod started, so the revert must restart CoreDNS.
             kubernetes.ObjectChanged(kubernetes.workload("coredns"), _RESTARTED, settles=True),
             files.FileChanged(
                 on="every node",
@@ -49,7 +49,7 @@ RESOLVER_IN_CLUSTER = Fault(
             ),
         )
     ),
-    says="every node resolves names by the cluster DNS only",
+    says="every node uses the cluster DNS as its only resolver",
     cause="resolver-in-cluster",
     object="Resolver {cluster dns}",
     must_fail=("node-resolvers-outside", _COLD),

@@ -1,4 +1,4 @@
-"""Faults in Git. Each has a branch of its own."""
+"""Faults in the Git repository. Each fault uses its own branch."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def _applied(name: str, objects: int) -> Gate[Target]:
 
 
 def _replaced(name: str, kept: Mapping[str, str], lost: Mapping[str, str], objects: int) -> Together:
-    """Flux applies a branch with so many objects, and then a force push removes a file."""
+    """Push a branch, wait until Flux has applied its objects, then force-push it without the removed files."""
     again = BranchPushed(name, kept, after=_applied(name, objects))
     return Together((BranchPushed(name, {**kept, **lost}), *followed(name), again))
 
@@ -96,7 +96,7 @@ VARIABLE_UNSET = Fault(
             *followed("clusterspec-unset", postBuild={"substitute": {"another": "one"}}),
         )
     ),
-    says="a script in a ConfigMap has a variable, which Flux takes for one of its own",
+    says="a script in a ConfigMap contains a shell variable that Flux tries to substitute",
     cause="manifests-not-built",
     object="Kustomization {gitops.namespace}/clusterspec-unset",
     must_fail=("flux-ready[Kustomization]",),

@@ -1,4 +1,4 @@
-"""Faults of the control plane: etcd, the API servers, their VIP, the leaders, authentication and authorization."""
+"""Control plane faults: etcd, API servers, the API VIP, leader election, authentication and authorization."""
 
 from __future__ import annotations
 
@@ -56,10 +56,10 @@ QUORUM_LOST = Fault(
             process.ProgramInterrupted("etcd", on="second control-plane node"),
         )
     ),
-    says="two of three members of etcd are down",
+    says="two of the three etcd members are down",
     cause="etcd-quorum-lost",
     object="EtcdMember {name of second control-plane node}",
-    # The last member still lists all three, as planned.
+    # The remaining member still lists all three members, which matches the inventory.
     must_fail=(*_NEEDS_THE_API, "etcd-client-certificate", "nodes/high_availability"),
     may_fail=("vps-route-over-tailnet", "storage/restore"),
     shows=symptoms.API_SILENT,
@@ -205,11 +205,11 @@ ETCD_OPEN = Fault(
     kind=files.command_line(
         "third control-plane node",
         "etcd",
-        # With an authority for its clients, etcd requires their certificates even without this option.
+        # When a client CA is configured, etcd requires client certificates even without this flag.
         ("--client-cert-auth", "--max-txn-ops=128"),
         (r"--trusted-ca-file=\S+", "--max-request-bytes=1572864"),
     ),
-    says="the etcd member of the third control-plane node answers clients without a certificate",
+    says="the etcd member of the third control-plane node accepts clients without a certificate",
     cause="etcd-open",
     object="EtcdMember *:2379",
     must_fail=("etcd-client-certificate",),
@@ -236,7 +236,7 @@ ETCD_SPACE_EXCEEDED = Fault(
             ),
         )
     ),
-    says="etcd has the alarm NOSPACE and accepts no writes",
+    says="etcd has raised the NOSPACE alarm and rejects writes",
     cause="etcd-no-space",
     object="EtcdMember *",
     must_fail=("etcd-members-healthy",),
@@ -254,7 +254,7 @@ BOOTSTRAP_TOKEN_PERMANENT = Fault(
             "kind": "Secret",
             "type": "bootstrap.kubernetes.io/token",
             "metadata": {"name": "bootstrap-token-fault0"},
-            # Without a usage it opens nothing.
+            # The token has no usage keys, so it grants no access.
             "stringData": {"token-id": "fault0", "token-secret": "0123456789abcdef"},
         },
     ),
@@ -274,12 +274,12 @@ OPERATOR_CERTIFICATE_ENDING = Fault(
 )
 FRONT_PROXY_AUTHORITY_ENDING = Fault(
     slug="front_proxy_authority_ending",
-    # The API servers keep what they find there beside their own authorities.
+    # The API servers preserve extra CAs in this ConfigMap alongside their own.
     kind=kubernetes.ObjectChanged(
         kubernetes.beside("coredns", "v1 configmaps/extension-apiserver-authentication"),
         {"data": {"requestheader-client-ca-file": TextReplaced(((r"\Z", _ENDING),))}},
     ),
-    says="a front-proxy authority that the API servers publish expires in three days",
+    says="a front-proxy CA that the API servers publish expires in three days",
     cause="cluster-certificate-ending",
     object="Certificate of requestheader-client-ca-file",
     must_fail=("cluster-certificates-valid[the client and front-proxy authorities]",),

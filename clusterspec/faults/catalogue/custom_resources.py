@@ -1,4 +1,4 @@
-"""Faults of custom resources whose controllers the lab does not run: the object has the status that one would write."""
+"""Custom resource faults. The lab does not run the controllers, so each fault writes the status itself."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ TERRAFORM_FAILED = Fault(
             ),
         )
     ),
-    says="a Terraform object of tofu-controller reports a failed plan",
+    says="a tofu-controller Terraform resource reports a failed plan",
     cause="TFExecPlanFailed",
     object="Terraform {gitops.namespace}/refused",
     must_fail=("custom-resources-ready",),

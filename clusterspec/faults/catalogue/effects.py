@@ -1,4 +1,4 @@
-"""Faults after which every program reports health, and what a person relies on has stopped."""
+"""Silent monitoring faults: every component reports healthy, but metrics, alerts or logs no longer work."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ NODE_METRICS_DROPPED = Fault(
         "[{ action: keep, source_labels: [__name__], regex: node_cpu.* },"
         " { action: keep, source_labels: [__name__], regex: node_memory.* }]",
     ),
-    says="two relabelling rules each keep other metrics of the nodes, so that none passes both",
+    says="two relabelling rules keep disjoint sets of node metrics, so all node metrics are dropped",
     cause="SeriesDropped",
     object="ScrapeJob node-exporter",
     must_fail=("node-series-stored",),
@@ -93,7 +93,7 @@ ALERT_METRIC_DROPPED = Fault(
 SCRAPE_JOB_REMOVED = Fault(
     slug="scrape_job_removed",
     kind=_configured("prometheus", (r"^ *- job_name: logs\n(?:    .*\n)+", ""), (r"\*few$", "[]")),
-    says="the scrape job of the log store is gone, so that no target is down and no job is idle",
+    says="the log store's scrape job is removed, which leaves no down target or idle job to notice",
     cause="FlowStopped",
     object="Pod {of logs}/*",
     must_fail=("series-steady",),
@@ -128,7 +128,7 @@ CRITICAL_ALERTS_DROPPED = Fault(
             r"\g<0>\n  alert_relabel_configs: [{ action: drop, source_labels: [namespace], regex: {of metrics} }]",
         ),
     ),
-    says="Prometheus drops the alerts of a namespace, which all critical alerts are about",
+    says="Prometheus drops alerts from the namespace that all critical alerts refer to",
     cause="AlertDropped",
     object="Service {metrics.service}",
     must_fail=("alerts-routed",),
@@ -145,7 +145,7 @@ WARNINGS_INHIBITED = Fault(
             r"inhibit_rules: [{ source_match: { severity: none }, target_match: { alertname: TargetDown } }]\n\g<0>",
         ),
     ),
-    says="the alert that always fires is the source of an inhibit rule",
+    says="the always-firing Watchdog alert is the source of an inhibit rule",
     cause="Inhibited",
     object="Alert {alerts.watchdog}",
     must_fail=("warnings-sent",),
@@ -165,7 +165,7 @@ OWNER_RECEIVER_MOVED = Fault(
         (r'(- name: owner\n.*url: "?https?://[^/]+)/', r"\1/moved/"),
         ("repeat_interval: 1m", "repeat_interval: 1s"),
     ),
-    says="the owner's receiver has a wrong path, while that of the scenarios works",
+    says="the owner's alert receiver has a wrong URL path, while the test receiver still works",
     cause="NotDelivered",
     object="Service {alerts.service}",
     must_fail=("notifications-delivered",),
@@ -180,7 +180,8 @@ NOTIFICATIONS_REPEATED = Fault(
     slug="notifications_repeated",
     kind=_configured(
         "alertmanager",
-        # Each route has a group of its own. They must outdo the retries of a receiver that was down before.
+        # Each route creates its own alert group. The notifications must outnumber the retries from any earlier
+        # receiver outage.
         *(
             _first_route(
                 f"{{ matchers: [alertname=Watchdog, copy!={number}], continue: true, {_EVERY_SECOND} }}"
@@ -215,7 +216,7 @@ LOG_FLOODED = Fault(
             ),
         )
     ),
-    says="a pod prints a thousand lines a second",
+    says="a pod logs 1000 lines per second",
     cause="FlowRunsAway",
     object="Namespace talkative",
     must_fail=("lines-steady",),

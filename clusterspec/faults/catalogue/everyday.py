@@ -1,4 +1,4 @@
-"""Faults after which logins and small requests work, and an everyday act does not."""
+"""Faults that break an everyday user action while logins and small requests still work."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ ENCODED_HASH_REFUSED = Fault(
         {"spec": {"template": {"spec": {"containers": {EACH: {"args": Also((_REFUSES_HASH,))}}}}}},
         settles=True,
     ),
-    says="the ingress controller refuses %23 in a path, which every alias of a room has",
+    says="the ingress controller rejects %23 in paths, which every Matrix room alias contains",
     cause="RequestRefused",
     object="Application *",
     must_fail=("room-message-and-file", "repository-served"),
@@ -40,7 +40,7 @@ CHAT_UPLOADS_LIMITED = Fault(
             }
         },
     ),
-    says="the Ingress of Matrix accepts requests of up to 1 MB",
+    says="the Matrix Ingress limits requests to 1 MB",
     cause="RequestRefused",
     object="Application matrix",
     must_fail=("room-message-and-file",),
@@ -49,7 +49,7 @@ CHAT_UPLOADS_LIMITED = Fault(
 SECRETS_OPEN_TO_USERS = Fault(
     slug="secrets_open_to_users",
     kind=VaultPolicyExtended("default", 'path "+/data/*" { capabilities = ["read"] }'),
-    says="the policy that every token of Vault has lets it read secrets",
+    says="Vault's default policy allows every token to read secrets",
     cause="NotRefused",
     object="Application vault",
     must_fail=("secret-read-after-login",),
@@ -60,7 +60,7 @@ LARGE_POD_PACKETS_LOST = Fault(
         "last control-plane node",
         "iptables filter FORWARD -p tcp --sport 8080 -d {cluster.pod_network} -m length --length 1200:65535 -j DROP",
     ),
-    says="a node loses full packets from the test pods' port, as behind a tunnel with a smaller MTU",
+    says="a node drops full-size packets from the test pods' port, like a tunnel with a smaller MTU",
     cause="LargePacketsLost",
     object="Node *",
     must_fail=("large-answers-cross-nodes",),
@@ -71,11 +71,11 @@ PODS_NOT_MASQUERADED = Fault(
         "last control-plane node",
         "iptables nat POSTROUTING -p tcp -s {cluster.pod_network} ! -d 10.0.0.0/8 -j ACCEPT",
     ),
-    says="connections leave a node with the address of their pod, to which no answer finds its way",
+    says="a node does not masquerade outgoing pod traffic, so replies cannot be routed back",
     cause="NoEgress",
     object="Node *",
     must_fail=("pods-reach-outside",),
-    # An application on that node cannot exchange a code at the provider's public name.
+    # Applications on that node cannot reach the identity provider's public hostname to redeem OIDC codes.
     may_fail=("identity/*", "secret-read-after-login"),
 )
 WILDCARD_SEARCHED = Fault(
@@ -83,11 +83,11 @@ WILDCARD_SEARCHED = Fault(
     kind=Together(
         (
             ZoneChanged("* A", ("{vantages.vps.address}",)),
-            # The kubelet reads it for each new pod.
+            # The kubelet reads resolv.conf for each new pod.
             FileChanged("every node", ("/etc/resolv.conf",), ((r"\A", "search {cluster.domain}\n"),)),
         )
     ),
-    says="the zone has a wildcard and is the nodes' search domain, so new pods take the VPS for every outside name",
+    says="the nodes' search domain has a wildcard record, so new pods resolve external hostnames to the VPS",
     cause="zone-has-wildcard",
     object="Name *.{cluster.domain}",
     must_fail=(
@@ -98,6 +98,6 @@ WILDCARD_SEARCHED = Fault(
         "removed-website-gone",
         "foreign-name-untouched",
     ),
-    # Whatever starts a pod that needs an outside name, as a backup does.
+    # Any scenario can fail that starts a pod which resolves an external hostname, such as a backup.
     may_fail=(*OTHERWISE, "platform/*", "storage/restore"),
 )

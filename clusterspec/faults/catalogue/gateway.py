@@ -1,6 +1,6 @@
-"""Faults of routes, Gateways, oauth2-proxy and the monitoring, in the variant `gateway` of the lab.
+"""Route, Gateway, oauth2-proxy and monitoring faults, for the `gateway` lab variant.
 
-Its inventory is a draft, so they spell out the names of its repository.
+The variant's inventory is only a draft, so these faults use literal object names instead of placeholders.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ def _added(version: str, kind: str, namespace: str, name: str, **spec: object) -
 
 
 def _published(name: str, host: str) -> ObjectAdded:
-    """A further route of the public Gateway, to the home page."""
+    """Return a fault kind that adds an HTTPRoute from the public Gateway to the home page."""
     listener = {"name": "public", "namespace": "edge", "sectionName": "https"}
     rule = {"backendRefs": [{"name": "homepage", "port": 80}]}
     return _added(
@@ -72,11 +72,11 @@ def _configured(program: str, workload: str, *changes: tuple[str, str]) -> monit
 
 
 def _no_longer(status: HTTPStatus, site: str, path: str = "/") -> Gate[Target]:
-    """The symptom that a website does not answer the workstation with its usual status."""
+    """Return a gate that opens when a website stops returning its usual status to the workstation."""
     url = f"https://{site}.{_DOMAIN}{path}"
     return Gate(
         lambda target: http.get(target.vantages["workstation"], url, verify=False, timeout=5.0),
-        f"{url} does not answer {status.value}",
+        f"{url} does not return HTTP {status.value}",
         lambda answer: not isinstance(answer, http.Response) or answer.status != status,
     )
 
@@ -92,7 +92,7 @@ def _resolves_to(name: str, address: str) -> Gate[Target]:
 ROUTE_WITHOUT_RECORD = Fault(
     slug="route_without_record",
     kind=_published("blog", f"blog.{_DOMAIN}"),
-    says="a new route has a host for which nobody has made a record at the DNS provider",
+    says="a new route's hostname has no record at the DNS provider",
     cause="NameNotResolved",
     object=f"Name blog.{_DOMAIN}",
     must_fail=("hosts-resolve",),
@@ -101,7 +101,7 @@ ROUTE_WITHOUT_RECORD = Fault(
 IPV6_RECORD_OUTDATED = Fault(
     slug="ipv6_record_outdated",
     kind=RecordChanged(_DOMAIN, "public", "AAAA", _FORMER_ADDRESS),
-    says="the record AAAA of the public Gateway has an address that the router no longer has",
+    says="the public Gateway's AAAA record points to the router's previous address",
     cause="NoConnection",
     object=f"Address {_FORMER_ADDRESS}",
     must_fail=("hosts-answer",),
@@ -155,7 +155,7 @@ HOST_BELOW_WILDCARD = Fault(
             _published("wiki", f"wiki.family.{_DOMAIN}"),
         )
     ),
-    says="a host has two labels in place of the wildcard, which the listener accepts and its certificate does not",
+    says="a hostname is two labels below the wildcard, so it matches the listener but not the certificate",
     cause="ServedCertificateInvalid",
     object=f"Host wiki.family.{_DOMAIN}",
     must_fail=("hosts-have-certificates",),
@@ -165,7 +165,7 @@ HOST_BELOW_WILDCARD = Fault(
 ROUTE_TO_ABSENT_PORT = Fault(
     slug="route_to_absent_port",
     kind=_route("members", "photos", rules={EACH: {"backendRefs": {EACH: {"port": 4180}}}}),
-    says="a route names the port of the container, which its Service does not have",
+    says="a route points to the container port, which its Service does not expose",
     cause="ServicePortNotFound",
     object="HTTPRoute members/photos",
     must_fail=("hosts-answer",),
@@ -244,7 +244,7 @@ LOGIN_PROXY_SKIPS_ALL = Fault(
 INTERNAL_GATEWAY_SERVED_PUBLICLY = Fault(
     slug="internal_gateway_served_publicly",
     kind=_arguments("edge", "traefik-public", TextReplaced((("labelselector=.*", "labelselector=reach"),))),
-    says="the public proxy serves the class of the internal Gateway too",
+    says="the public proxy also serves the internal GatewayClass",
     cause="InternalHostPublic",
     object="HTTPRoute observability/prometheus",
     must_fail=("internal-hosts-not-public",),
@@ -253,7 +253,7 @@ INTERNAL_GATEWAY_SERVED_PUBLICLY = Fault(
 LOGIN_PROXY_SCALED_DOWN = Fault(
     slug="login_proxy_scaled_down",
     kind=ObjectChanged(_path("apps/v1", "deployments", "members", "doorman"), {"spec": {"replicas": 0}}),
-    says="the oauth2-proxy that a Middleware asks has no pod",
+    says="the oauth2-proxy behind a forward-auth Middleware has no pods",
     cause="ScaledToZero",
     object="Deployment members/doorman",
     must_fail=("hosts-answer",),
@@ -264,7 +264,7 @@ LOGIN_PROXY_SCALED_DOWN = Fault(
 CALLBACK_NOT_REGISTERED = Fault(
     slug="callback_not_registered",
     kind=_arguments("members", "photos-proxy", TextReplaced(((r"https://photos\.", "https://pictures."),))),
-    says="oauth2-proxy has a redirect URI that its client at the provider does not have",
+    says="oauth2-proxy uses a redirect URI that is not registered with the identity provider",
     cause="LoginRejected",
     object="Client photos",
     must_fail=("logins-reach-provider",),
@@ -274,7 +274,7 @@ CALLBACK_NOT_REGISTERED = Fault(
 LOGIN_PROXY_SECRET_WRONG = Fault(
     slug="login_proxy_secret_wrong",
     kind=_arguments("members", "photos-proxy", Also(("--client-secret=outdated",))),
-    says="oauth2-proxy has another client secret than the provider",
+    says="oauth2-proxy's client secret does not match the identity provider's",
     cause="LoginRefused",
     object=f"Application photos.{_DOMAIN}",
     must_fail=("test-account-arrives",),
@@ -306,7 +306,7 @@ PHONE_MUTED_ALL_WEEK = Fault(
             r"time_intervals: [{ name: weekend, time_intervals: [{ weekdays: ['sunday:saturday'] }] }]\n\g<0>",
         ),
     ),
-    says="the weekend on which critical alerts are muted lasts from Sunday to Saturday",
+    says="the weekend mute interval for critical alerts runs from Sunday to Saturday",
     cause="Muted",
     object="Receiver phone",
     must_fail=("alerts-routed",),

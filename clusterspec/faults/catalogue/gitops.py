@@ -1,4 +1,4 @@
-"""Faults of Flux: its objects and its Deployments, and what is in the cluster beside Git."""
+"""Faults in Flux resources and controllers, and cluster changes made outside Git."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _LOGIN = f"/api/v1/{_SPACE}/secrets/{{gitops.source}}"
 _READY = "flux-ready[{}]".format
 _SOURCES_READY, _APPLIED, _LATEST = _READY("source"), _READY("Kustomization"), "latest-commit-applied"
 _OWN = ("gitops/commits", "gitops/mistakes")
-"""Features whose scenarios let Flux apply something of their own."""
+"""Features whose scenarios have Flux apply test manifests."""
 _ORDER = "bootstrap/second_run"
 
 
@@ -30,13 +30,13 @@ def _source(name: str, **spec: Any) -> ObjectAdded:
 
 
 def _of_branch(branch: str, **spec: Any) -> ObjectAdded:
-    """Add a source, of the branch's name, for a branch of the platform's repository."""
+    """Add a GitRepository that tracks a branch of the platform's repository and is named after the branch."""
     where = {"url": "{git url}", "ref": {"branch": branch}, "secretRef": {"name": "{gitops.source}"}}
     return _source(branch, **where, **spec)
 
 
 def _kustomization(name: str, source: str = "{gitops.source}", **spec: Any) -> ObjectAdded:
-    """Add a Kustomization; by default of a path that does not exist, so that it applies nothing."""
+    """Add a Kustomization. The default path does not exist, so nothing is applied."""
     given = {"path": f"./clusterspec/{name}", "prune": False, "interval": "1h", "retryInterval": "10s"}
     return ObjectAdded(
         _KUSTOMIZATIONS,
@@ -50,7 +50,10 @@ def _kustomization(name: str, source: str = "{gitops.source}", **spec: Any) -> O
 
 
 def _release(name: str, then: dict[str, Any]) -> ObjectAdded:
-    """Add a HelmRelease that installs only a ServiceAccount, and patch it: no history can be restored."""
+    """Add a HelmRelease that installs only a ServiceAccount, then patch it.
+
+    An existing release is not used, because its Helm history could not be restored.
+    """
     chart = {"chart": "sealed-secrets", "sourceRef": {"kind": "HelmRepository", "name": "sealed-secrets"}}
     return ObjectAdded(
         f"/apis/helm.toolkit.fluxcd.io/v2/{_SPACE}/helmreleases",
@@ -71,7 +74,7 @@ def _release(name: str, then: dict[str, Any]) -> ObjectAdded:
 
 
 def followed(branch: str, **spec: Any) -> tuple[ObjectAdded, ObjectAdded]:
-    """Add a source and a Kustomization, of the branch's name, that apply each of its commits soon."""
+    """Add a GitRepository and a Kustomization, both named after a branch, that apply its commits promptly."""
     how = {"prune": True, "wait": True, "deletionPolicy": "WaitForTermination", **spec}
     return _of_branch(branch, interval="5s"), _kustomization(branch, branch, path="./", **how)
 
@@ -93,11 +96,11 @@ GIT_SERVER_UNKNOWN = Fault(
 DEPLOY_KEY_REVOKED = Fault(
     slug="deploy_key_revoked",
     kind=SecretOverwritten(_LOGIN, "identity", git.unknown_key),
-    says="the Git server does not know the deploy key of Flux",
+    says="the Git server rejects Flux's deploy key",
     cause="git-login-refused",
     object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY,),
-    # The suite may have the same key.
+    # clusterspec may use the same deploy key.
     may_fail=(_LATEST, _APPLIED, *_OWN, _ORDER),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.REFUSED),
 )
@@ -198,13 +201,13 @@ spec:
                 },
             ),
             _of_branch(_HASTY),
-            # kustomize-controller takes no timeout below 30 s.
+            # kustomize-controller enforces a minimum timeout of 30 s.
             _kustomization(
                 _HASTY, _HASTY, path="./", prune=True, wait=True, timeout="30s", retryInterval="1h"
             ),
         )
     ),
-    says="the timeout of a Kustomization is shorter than the start of its pod",
+    says="a Kustomization's timeout is shorter than its pod's startup time",
     cause="timeout-race",
     object="Kustomization {gitops.namespace}/clusterspec-hasty",
     must_fail=(_APPLIED,),
@@ -269,7 +272,7 @@ RELEASE_FORCED = Fault(
             }
         },
     ),
-    says="a HelmRelease gains a revision without a commit, as by `flux reconcile helmrelease --force`",
+    says="a HelmRelease gains a revision without a commit, as with `flux reconcile helmrelease --force`",
     cause="helm-release-forced",
     object="HelmRelease {gitops.namespace}/clusterspec-forced",
     must_fail=("upgrades-need-commits",),
@@ -306,7 +309,7 @@ NOTIFICATION_CONTROLLER_ABSENT = Fault(
     cause="flux-down",
     object="Deployment {gitops.namespace}/notification-controller",
     must_fail=("flux-running", "push-reported", "mistake-alerts"),
-    # The Receiver is a website.
+    # The Flux Receiver is also checked as a website.
     may_fail=(_ORDER, "workloads-have-pods", "networking/public_path", "networking/vps_proxy_resilience"),
 )
 ARTIFACTS_UNAVAILABLE = Fault(
@@ -318,7 +321,7 @@ ARTIFACTS_UNAVAILABLE = Fault(
     cause="artifact-gone-still-ready",
     object="Service {gitops.namespace}/source-controller",
     must_fail=("fetched-manifests-available",),
-    # After a minute, the log of a controller that cannot reach this Service counts against that controller.
+    # After a minute, controllers that log errors about this Service are reported as unhealthy too.
     may_fail=(_APPLIED, _LATEST, *_OWN, "gitops/drift", "flux-running", _ORDER),
 )
 ALERT_UNDELIVERED = Fault(
@@ -360,11 +363,11 @@ OBJECT_BESIDE_GIT = Fault(
     slug="object_beside_git",
     kind=ObjectAdded(
         f"/api/v1/{_SPACE}/configmaps",
-        # With data: the API records no field manager for an object that has nothing but a name.
+        # The data is required: the API server records no field manager for an object that has only a name.
         {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "by-hand"}, "data": {"by": "hand"}},
         by="kubectl-create",
     ),
-    says="a ConfigMap exists that was created with kubectl",
+    says="a ConfigMap was created manually with kubectl",
     cause="object-not-in-git",
     object="ConfigMap {gitops.namespace}/by-hand",
     must_fail=("no-object-beside-git",),

@@ -1,4 +1,4 @@
-"""Faults of objects that the platform does not plan, which only the scenarios about any object notice."""
+"""Faults in objects that are not in the inventory, which only the generic health scenarios detect."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ BOUND_ROLE_ABSENT = Fault(
 )
 JOB_OVERDUE = Fault(
     slug="job_overdue",
-    # At its deadline its pod is deleted, so none is left behind.
+    # The pod is deleted at the Job's deadline, so nothing is left behind.
     kind=_added(
         "batch/v1",
         "Job",
@@ -77,7 +77,7 @@ FLOW_SCHEMA_DANGLING = Fault(
             "spec": {"priorityLevelConfiguration": {"name": "absent"}},
         },
     ),
-    says="an object of a kind that no other scenario reads has a condition that reports a failure",
+    says="a FlowSchema, which no other scenario reads, reports a failure condition",
     cause="NotFound",
     object="FlowSchema dangling",
     must_fail=("objects-ready",),
@@ -104,7 +104,7 @@ PROBE_KILLS = Fault(
             {"livenessProbe": {"tcpSocket": {"port": 8080}, "periodSeconds": 1, "failureThreshold": 1}},
         ),
     ),
-    says="a liveness probe asks a port on which nothing listens",
+    says="a liveness probe checks a port on which nothing listens",
     cause="LivenessProbeFailed",
     object=f"Deployment {_PLACE}/probed",
     shows=symptoms.waits(_PLACE, "CrashLoopBackOff"),
@@ -130,7 +130,7 @@ VOLUME_DELETED_IN_USE = Fault(
                 "deleted",
                 spec={**_ONE, "volumeName": "deleted", "resources": {"requests": {"storage": "1Mi"}}},
             ),
-            # Its change waits until the pod runs, and so until the claim is bound.
+            # The `then` patch waits until the pod is running, and therefore until the PVC is bound.
             kubernetes.ObjectAdded(
                 _DEPLOYMENTS,
                 _deployment(
@@ -143,7 +143,7 @@ VOLUME_DELETED_IN_USE = Fault(
             kubernetes.DeletionRequested(f"{_VOLUMES}/deleted"),
         )
     ),
-    says="a PersistentVolume is deleted as soon as its claim is",
+    says="a PersistentVolume is Terminating and will be removed as soon as its PVC is deleted",
     cause="StuckTerminating",
     object="PersistentVolume deleted",
     must_fail=("nothing-terminating",),
@@ -153,7 +153,7 @@ LISTENS_ON_LOOPBACK = Fault(
     slug="listens_on_loopback",
     kind=Together(
         (
-            # Its change waits until the pod runs.
+            # The `then` patch waits until the pod is running.
             kubernetes.ObjectAdded(
                 _DEPLOYMENTS,
                 _deployment("inward", {"command": ["httpd", "-f", "-p", "127.0.0.1:8080"]}),

@@ -1,4 +1,4 @@
-"""Faults of logins: of the identity provider, of its relying parties, and of the settings that both share."""
+"""SSO faults in the identity provider, its relying parties, and their shared settings."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _GIVEN = "{credentials.gitea-client.kubernetes_secret.name}"
 _PROVIDER = ("identity/identity_provider", "identity/codes")
 _REACHED, _FOREIGN, _KEYS = "logins-reach-provider", "foreign-redirect-refused", "provider-serves-keys"
 _ARRIVES = "test-account-arrives"
-"""Of the lab's applications, only Gitea offers its login without a script."""
+"""Gitea is the only lab application whose login works without JavaScript."""
 _OUTSIDERS = "outsider-refused"
 _EVERYWHERE = (
     *_PROVIDER,
@@ -28,14 +28,14 @@ _EVERYWHERE = (
 )
 _SIGNED_IN = ("identity/single_sign_on", "matrix-login-token", _ARRIVES)
 _BY_GROUP = ("sso-admin", "sso-promoted", "sso-demoted")
-"""Scenarios in which a group makes administrators."""
+"""Scenarios in which group membership grants admin permissions."""
 _VISITED = "websites-answer-visitor"
 _CODE_OF_ANOTHER = "forgery-refused[*, a code of another client, *]"
 _NEEDS_VAULT = "dependencies-acyclic"
 
 
 def _at(party: str) -> tuple[str, ...]:
-    """Return the scenarios of logins to this application, successful or refused."""
+    """Return the scenarios that test successful or rejected logins to an application."""
     return (
         f"wrong-password-refused[{party}]",
         f"outsider-refused[{party}]",
@@ -62,7 +62,7 @@ def _as_client(party: str) -> tuple[str, ...]:
 IDENTITY_PROVIDER_503 = Fault(
     slug="identity_provider_503",
     kind=kubernetes.scaled_down("identity"),
-    says="the identity provider has no pod, and its address answers 503",
+    says="the identity provider has no pods, and its URL returns HTTP 503",
     cause="authentik-503",
     object="Deployment {services.identity.namespace}/{services.identity.workload}",
     must_fail=(*_EVERYWHERE, *_SIGNED_IN),
@@ -78,7 +78,7 @@ IDENTITY_PROVIDER_503 = Fault(
 CLIENT_SECRET_DIFFERS = Fault(
     slug="client_secret_differs",
     kind=identity.ProviderChanged("secret gitea", {"is_kept": False}),
-    says="the identity provider has another client secret for Gitea than Vault",
+    says="Gitea's client secret differs between the identity provider and Vault",
     cause="sso-two-sources",
     object="Client gitea",
     must_fail=(
@@ -95,7 +95,7 @@ CLIENT_SECRET_DIFFERS = Fault(
 REDIRECT_URI_MISSING = Fault(
     slug="redirect_uri_missing",
     kind=identity.ProviderChanged("client gitea", {"redirectUris": ["https://nowhere.invalid/callback"]}),
-    says="the identity provider has another redirect URI for Gitea",
+    says="the identity provider has the wrong redirect URI for Gitea",
     cause="redirect-uri-missing",
     object="Client gitea",
     must_fail=(
@@ -118,8 +118,8 @@ REDIRECT_URI_OPEN = Fault(
 )
 CLIENT_PUBLIC = Fault(
     slug="client_public",
-    # A public client has no secret, and gets a new one when it becomes confidential again: the first part restores
-    # that of Vault.
+    # A public client has no secret and gets a new one when it becomes confidential again. Reverting the first part
+    # restores the secret from Vault.
     kind=Together(
         (
             identity.ProviderChanged("secret gitea", {"is_kept": False}),
@@ -153,7 +153,7 @@ GROUPS_CLAIM_ABSENT = Fault(
 ISSUER_INTERNAL = Fault(
     slug="issuer_internal",
     kind=kubernetes.environment(_KEYCLOAK, {"KC_HOSTNAME": f"http://{_INTERNAL}"}),
-    says="the identity provider names an issuer that only the cluster resolves",
+    says="the identity provider advertises an issuer URL that resolves only inside the cluster",
     cause="oidc-internal-authorize-url",
     object="IdentityProvider {services.identity.host}",
     must_fail=(*_PROVIDER, _KEYS),
@@ -236,7 +236,7 @@ PROVIDER_CLOCK_OFF = Fault(
             "FAKETIME_FORCE_MONOTONIC_FIX": "0",
         },
     ),
-    says="the identity provider's clock is ten minutes ahead, by libfaketime in its pod",
+    says="the identity provider's clock is ten minutes ahead (shifted with libfaketime)",
     cause="provider-clock-off",
     object="IdentityProvider {services.identity.host}",
     must_fail=("provider-clock",),
@@ -252,7 +252,7 @@ PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
             certificates.UntrustedCertificate("identity"),
         )
     ),
-    says="the identity provider has a certificate of an unknown authority",
+    says="the identity provider serves a certificate from an untrusted CA",
     cause="provider-certificate-untrusted",
     object="Certificate of {services.identity.host}",
     must_fail=(
@@ -286,7 +286,7 @@ CODE_LIFETIME_LONG = Fault(
 SIGNED_WITH_A_SECRET = Fault(
     slug="signed_with_a_secret",
     kind=identity.ProviderChanged("client vault", {"attributes": {"id.token.signed.response.alg": "HS256"}}),
-    says="ID tokens for Vault are signed with HS256, by the client secret",
+    says="ID tokens for Vault are signed with HS256, using the client secret",
     cause="hs256-no-signing-key",
     object="Client vault",
     must_fail=(

@@ -1,4 +1,4 @@
-"""Faults of the backups that really run in the lab: restic for Gitea's volume, and a dump of PowerDNS' database."""
+"""Faults in the lab's real backups: a restic backup of Gitea's volume and a PowerDNS database dump."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ BACKUP_SCHEDULE_STOPPED = Fault(
             backups.LastStartBackdated(_GITEA, days=40),
         )
     ),
-    says="the CronJob of Gitea's backup has a deadline that its controller cannot keep, and last started 40 days ago",
+    says="the Gitea backup CronJob has an impossible starting deadline and last ran 40 days ago",
     cause="ScheduleMissed",
     object=_OF_GITEA,
     must_fail=("backups-work",),
@@ -37,7 +37,7 @@ _WITHOUT_DATA = {
 BACKUP_OF_EMPTY_FOLDER = Fault(
     slug="backup_of_empty_folder",
     kind=Together((backups.RepositoryKept(_GITEA), backups.BackupRun(_GITEA, _WITHOUT_DATA))),
-    says="the last backup of Gitea has copied an empty folder, and succeeded",
+    says="the last Gitea backup succeeded but copied an empty directory",
     cause="BackupEmpty",
     object=_OF_GITEA,
     must_fail=("gitea-restore",),
@@ -52,7 +52,7 @@ REPOSITORY_PASSWORD_CHANGED = Fault(
             backups.BackupRun(_GITEA, {"containers": {EACH: {"command": ["/bin/sh", "-c", _CHANGE_KEY]}}}),
         )
     ),
-    says="the repository of Gitea's backups has another password than its Secret",
+    says="the password of the Gitea backup repository does not match its Secret",
     cause="RepositoryPasswordWrong",
     object=_OF_GITEA,
     must_fail=("gitea-restore",),
@@ -61,7 +61,7 @@ REPOSITORY_PASSWORD_CHANGED = Fault(
 BACKUP_PACK_DAMAGED = Fault(
     slug="backup_pack_damaged",
     kind=backups.PacksDamaged(_POWERDNS),
-    says="a bit has flipped in the packs of the repository of PowerDNS' dumps",
+    says="every pack in the PowerDNS backup repository has a flipped bit",
     cause="BackupDamaged",
     object=_OF_POWERDNS,
     must_fail=("powerdns-restore",),
@@ -75,7 +75,7 @@ DUMP_CUT_SHORT = Fault(
             backups.BackupRun(_POWERDNS, {"initContainers": {EACH: {"command": _CUT}}}),
         )
     ),
-    says="the last dump of PowerDNS' database ends after 100 lines, and its Job has succeeded",
+    says="the last PowerDNS database dump is truncated after 100 lines, but its Job succeeded",
     cause="DumpTruncated",
     object=_OF_POWERDNS,
     must_fail=("powerdns-restore",),
@@ -86,7 +86,7 @@ _NEW_CLAIM = {
     "kind": "PersistentVolumeClaim",
     "metadata": {"name": "gitea-moved"},
     "spec": {
-        # This class deletes the volume with its claim.
+        # This StorageClass deletes the volume together with its PVC.
         "storageClassName": "{storage.moving_class_name}",
         "accessModes": ["ReadWriteOnce"],
         "resources": {"requests": {"storage": "1Gi"}},
@@ -105,7 +105,7 @@ CLAIM_REPLACED_UNDER_BACKUP = Fault(
             ),
         )
     ),
-    says="Gitea has moved to a new claim, and its backup still copies the old one",
+    says="Gitea has moved to a new PVC, but its backup still copies the old one",
     cause="BackupSourceReplaced",
     object=_OF_GITEA,
     must_fail=("backups-work",),
@@ -114,7 +114,7 @@ CLAIM_REPLACED_UNDER_BACKUP = Fault(
 BACKUP_STORE_FULL = Fault(
     slug="backup_store_full",
     kind=Together((backups.StoreFilled(_POWERDNS), backups.BackupRun(_POWERDNS, fails=True))),
-    says="the store of PowerDNS' dumps is full, and the last backup has failed",
+    says="the PowerDNS backup store is full, and the last backup failed",
     cause="JobFailed",
     object=_OF_POWERDNS,
     must_fail=("backups-work",),

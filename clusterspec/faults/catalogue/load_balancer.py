@@ -1,4 +1,4 @@
-"""Faults of MetalLB: its pools and its announcements."""
+"""Faults in MetalLB address pools and announcements."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ ANNOUNCED_ON_NO_CARD = Fault(
         kubernetes.beside("metallb", "metallb.io/v1beta1 l2advertisements/*"),
         {"spec": {"interfaces": ["lxc_health"]}},
     ),
-    says="MetalLB announces its addresses on an interface of pods instead of the nodes' interface",
+    says="MetalLB announces its addresses on a pod interface instead of the node interface",
     cause="metallb-announces-lxc",
     object="L2Advertisement {services.metallb.namespace}/*",
     must_fail=(_GIVEN, _MOVES),

@@ -1,4 +1,4 @@
-"""Faults of the primary and its zone, the zone transfer, the secondary on the VPS, and the delegation."""
+"""DNS faults: the primary server and its zone, zone transfers, the secondary on the VPS, and delegation."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ PUBLIC = (
     "platform/image_push",
     VAULT_UI,
 )
-"""Those, and the features that use an application at its public name."""
+"""Features that need DNS or that use an application through its public hostname."""
 
 
 def _configured(pattern: str, becomes: str) -> kubernetes.ObjectChanged:
@@ -105,7 +105,7 @@ PACKETS_BLACKHOLED = Fault(
             network.NetworkChanged(
                 "gateway", "iptables filter OUTPUT -p icmp --icmp-type fragmentation-needed -j DROP"
             ),
-            # A new pod: the old one has the path MTU in its cache.
+            # The patch also replaces the pod, which clears the cached path MTU.
             kubernetes.ObjectChanged(_POWERDNS, {"spec": {"template": {"spec": {"securityContext": None}}}}),
         )
     ),
@@ -132,7 +132,7 @@ TRANSFERS_INTERCEPTED = Fault(
             ),
         )
     ),
-    says="a proxy intercepts zone transfers to the tailnet, and cuts them 10 s after the opening SOA",
+    says="a proxy intercepts zone transfers to the tailnet, and closes them 10 s after the opening SOA",
     cause="axfr-cilium-dns-proxy",
     object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
     must_fail=(
@@ -167,7 +167,7 @@ FORWARD_TO_RETIRED_VIP = Fault(
         {"data": {"Corefile": TextReplaced(((r"forward \. {vips.dns}\b", "forward . 10.2.3.3"),))}},
         rolls=kubernetes.workload("coredns"),
     ),
-    says="the cluster DNS forwards the domain to the DNS VIP of before a renumbering",
+    says="the cluster DNS still forwards the domain to the old DNS VIP after a renumbering",
     cause="forward-wrong-vip-after-renumber",
     object="ConfigMap {services.coredns.namespace}/coredns",
     must_fail=("pods-resolve-owner-names", BY_PRIMARY),
@@ -180,7 +180,7 @@ FORWARD_MISSING = Fault(
         {"data": {"Corefile": TextReplaced(((r"(?ms)^{cluster.domain}:53 .*?^\S$\n?", ""),))}},
         rolls=kubernetes.workload("coredns"),
     ),
-    says="the cluster DNS does not forward the domain: pods resolve it by a public resolver",
+    says="the cluster DNS does not forward the domain: pods resolve it through a public resolver",
     cause="forward-missing",
     object="ConfigMap {services.coredns.namespace}/coredns",
     must_fail=(BY_PRIMARY,),
@@ -244,7 +244,7 @@ SECONDARY_STOPPED = Fault(
 SECONDARY_FROZEN = Fault(
     slug="secondary_frozen",
     kind=zones.ZoneChanged(zones.KIND, ("native",), server=zones.VPS),
-    says="the name server on the VPS serves its zone and no longer retrieves it",
+    says="the name server on the VPS still serves the zone but no longer transfers it",
     cause="axfr-vps-bridge-network",
     object="NameServer vps",
     must_fail=(NEW_NAME, GROWN),
@@ -334,7 +334,7 @@ SOA_MNAME_UNKNOWN = Fault(
 PRIVATE_ADDRESS_PUBLISHED = Fault(
     slug="private_address_published",
     kind=zones.ZoneChanged("inside A", ("{vips.ingress}",)),
-    says="a public name has a private address",
+    says="a public DNS record points to a private address",
     cause="external-dns-private-target",
     object="Name inside.{cluster.domain}",
     must_fail=("public-names-reachable",),
@@ -368,7 +368,7 @@ EXTERNAL_DNS_ABSENT = Fault(
 OWNER_ID_CHANGED = Fault(
     slug="owner_id_changed",
     kind=zones.ZoneChanged("a-gone TXT", (_ORPHAN % "an-earlier-id",)),
-    says="an ownership TXT record has an earlier owner id of external-dns, which never deletes it",
+    says="an ownership TXT record has an old external-dns owner ID, so external-dns never deletes it",
     cause="external-dns-owner-changed",
     object="Zone {cluster.domain}",
     must_fail=("no-orphan-records",),
@@ -376,7 +376,7 @@ OWNER_ID_CHANGED = Fault(
 SOA_EXPIRES_SOON = Fault(
     slug="soa_expires_soon",
     kind=zones.ZoneChanged("@ SOA", changes=((r"\d+( \d+)$", r"600\1"),)),
-    says="the SOA's expire is 10 minutes",
+    says="the SOA expire time is only 10 minutes",
     cause="soa-expire-short",
     object="Zone {cluster.domain}",
     must_fail=("soa-timers",),
@@ -385,7 +385,7 @@ SOA_EXPIRES_SOON = Fault(
 SERIAL_BACKWARDS = Fault(
     slug="serial_backwards",
     kind=zones.SerialReset(),
-    says="the primary's serial is lower than that of the VPS",
+    says="the zone serial is lower on the primary than on the VPS",
     cause="serial-backwards",
     object="Zone {cluster.domain}",
     must_fail=(BEHIND, NEW_NAME, GROWN, NEW_WEBSITE),

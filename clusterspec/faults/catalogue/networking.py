@@ -1,4 +1,4 @@
-"""Faults of the networks: pod routes, cluster DNS, and the tailnet."""
+"""Network faults: pod routes, cluster DNS and the tailnet."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _LOAD_BALANCED = (
     "cluster-dns",
     "services-pool-auto-assigned",
 )
-"""Their requests go to a random pod, which may be an unreachable one."""
+"""Scenarios whose requests go to a random pod, which may be unreachable."""
 
 _ADVERTISED = "route {routes.advertised}"
 
@@ -70,7 +70,7 @@ PODS_OF_A_NODE_ISOLATED = Fault(
         "first worker",
         "iptables filter FORWARD -s {pods of first worker} -d {pods of first worker} -j DROP",
     ),
-    says="pods of the first worker do not reach each other",
+    says="pods on the first worker cannot reach each other",
     cause="pods-filtered",
     object="PodNetwork {cluster.pod_network}",
     must_fail=("pod-to-pod[a pod on the first worker, first worker]", _CALLED_EVERYWHERE),
@@ -107,7 +107,7 @@ COREDNS_ABSENT = Fault(
         "pods-resolve-public-names",
         "pods-resolve-owner-names",
         BY_PRIMARY,
-        "bootstrap/second_run",  # it repairs this
+        "bootstrap/second_run",  # a second bootstrap repairs this fault
     ),
     # Pods find PowerDNS, Vault, the identity provider and the Git server by their names.
     may_fail=(*PUBLIC, "gitops/*", "secrets/*", "workloads-have-pods", "storage/restore"),
@@ -177,11 +177,11 @@ CLUSTER_DNS_ASKS_ITSELF = Fault(
         {"data": {"Corefile": TextReplaced(((r"forward \. /etc/resolv.conf", "forward . 127.0.0.1"),))}},
         rolls=kubernetes.workload("coredns"),
     ),
-    says="cluster DNS forwards public names to itself",
+    says="the cluster DNS forwards queries for public hostnames to itself",
     cause="dns-forward-loop",
     object="ConfigMap {services.coredns.namespace}/coredns",
     must_fail=("pods-resolve-public-names",),
-    # No pod finds the ACME authority.
+    # Pods cannot resolve the ACME server.
     may_fail=(*OTHERWISE, "identity/*", "platform/*"),
     alone=True,
 )

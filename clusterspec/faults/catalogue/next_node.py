@@ -1,6 +1,6 @@
-"""Faults that make it unsafe to take the next node.
+"""Faults that make it unsafe to take down the next node during maintenance.
 
-The lab runs neither Longhorn nor Velero, and has one version of Kubernetes: these objects stand in for theirs.
+The lab runs neither Longhorn nor Velero and has only one Kubernetes version, so those objects are simulated.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ _ORDER = ("bootstrap/second_run",)
 
 
 def _changed_under_its_pod(name: str, pod: dict[str, object]) -> kubernetes.ObjectAdded:
-    """Return a Deployment whose pod runs, while its next one would have these settings."""
+    """Add a Deployment, then pause it and patch its template, so that the running pod is unchanged."""
     deployment = samples.deployment(name, 1)
     patch = {"spec": {"paused": True, "template": {"spec": pod}}}
     return kubernetes.ObjectAdded(deployment.collection, deployment.manifest, then=patch)
@@ -26,7 +26,7 @@ RUNNING_POD_LACKS_CONFIG = Fault(
         "lacks-settings",
         {"containers": [{**samples.WAITS, "envFrom": [{"configMapRef": {"name": "deleted"}}]}]},
     ),
-    says="the successor of a running pod needs a ConfigMap that does not exist",
+    says="the replacement for a running pod needs a ConfigMap that does not exist",
     cause="NotFound",
     object=f"ConfigMap {HERE}/deleted",
     must_fail=("moved-pods-start",),
@@ -37,7 +37,7 @@ RUNNING_IMAGE_WITHDRAWN = Fault(
     kind=_changed_under_its_pod(
         "lacks-next-image", {"containers": [{**samples.WAITS, "image": "{mirrored registry}/withdrawn:1"}]}
     ),
-    says="the registry does not have the image for the successor of a running pod",
+    says="the replacement for a running pod needs an image that is not in the registry",
     cause="ImageNotFound",
     object=f"Deployment {HERE}/lacks-next-image",
     must_fail=("moved-images-pullable",),
@@ -53,7 +53,7 @@ VOLUME_DEGRADED = Fault(
             status={"state": "attached", "robustness": "degraded"},
         )
     ),
-    says="a volume of Longhorn lacks a replica",
+    says="a Longhorn volume is missing a replica",
     cause="StorageDegraded",
     object=f"Volume {HERE}/degraded",
     must_fail=("storage-not-degraded",),
@@ -64,7 +64,7 @@ BACKUP_RUNNING = Fault(
     kind=Together(
         samples.custom_resource("velero.io/v1", "Backup", "running", status={"phase": "InProgress"})
     ),
-    says="a backup of Velero is in progress",
+    says="a Velero backup is in progress",
     cause="BackupRunning",
     object=f"Backup {HERE}/running",
     must_fail=("no-backup-running",),
@@ -85,7 +85,7 @@ API_SERVER_BEHIND = Fault(
             },
         },
     ),
-    says="the pod of an API server is older than the kubelets",
+    says="an API server pod has an older version than the kubelets",
     cause="VersionSkew",
     object="Node *",
     must_fail=("versions-compatible",),
@@ -119,7 +119,7 @@ WEBHOOK_WITHOUT_POD = Fault(
             }
         ],
     ),
-    says="the program behind a webhook for Matrix' pods is uninstalled",
+    says="the backend of an admission webhook for Matrix pods has been uninstalled",
     cause="NotFound",
     object=f"Service {HERE}/uninstalled",
     must_fail=("moved-pods-admitted",),

@@ -1,4 +1,4 @@
-"""Faults of nodes: power, kubelet, addresses, and their objects in the API."""
+"""Node faults: power, the kubelet, IP addresses and Node objects."""
 
 from __future__ import annotations
 
@@ -53,9 +53,9 @@ def _second_address(on: str) -> network.NetworkChanged:
 
 
 def _make_older(target: Target, file: Path) -> None:
-    """Write a copy of the kubelet that reports the version before."""
+    """Write a copy of the kubelet that reports the previous patch version."""
     version = target.inventory.cluster.kubernetes_version
-    before = f"{version[:-1]}{(int(version[-1]) - 1) % 10}"  # of the same length, in the binary
+    before = f"{version[:-1]}{(int(version[-1]) - 1) % 10}"  # the length must not change in the binary
     content = (reach.lab(target).artifacts.bin / file.name).read_bytes()
     file.write_bytes(content.replace(version.encode(), before.encode()))
     file.chmod(0o755)
@@ -113,7 +113,7 @@ KUBELET_UNDEAD = Fault(
 EXTRA_ADDRESS_ON_INTERFACE = Fault(
     slug="extra_address_on_interface",
     kind=_second_address("first worker"),
-    says="the network card of the first worker has a second address",
+    says="the first worker's network interface has a second address",
     cause="worker-dual-ip",
     object="Node {name of first worker}",
     must_fail=(
@@ -129,7 +129,7 @@ NODE_ADDRESS_CHANGED = Fault(
             files.command_line("second worker", "kubelet", ("--node-ip={address}", "--node-ip={spare}")),
         )
     ),
-    says="the second worker registers another address than the planned one",
+    says="the second worker registers an address that differs from the inventory",
     cause="static-ip-lost",
     object="Node {name of second worker}",
     # The API server then connects to the kubelet by an address that is not in its certificate.
@@ -148,7 +148,7 @@ NODE_CORDONED = Fault(
     cause="node-cordoned",
     object="Node {name of second worker}",
     must_fail=("nodes-have-roles", "nodes-in-service"),
-    # Scenarios that start a pod there through the scheduler.
+    # Scenarios that start a pod on this node through the scheduler.
     may_fail=("nodes/kernel", "networking/cni", "networking/metallb", "storage/volumes"),
 )
 NODE_ROLE_MISSING = Fault(
@@ -158,7 +158,7 @@ NODE_ROLE_MISSING = Fault(
         {"metadata": {"labels": {"node-role.kubernetes.io/control-plane": None}}},
         on="third control-plane node",
     ),
-    says="the third control-plane node lacks the label of its role",
+    says="the third control-plane node is missing its role label",
     cause="node-role-missing",
     object="Node {name of third control-plane node}",
     must_fail=("nodes-have-roles",),
@@ -171,7 +171,7 @@ KUBELET_OF_ANOTHER_VERSION = Fault(
             files.command_line("first worker", "kubelet", ("exec kubelet ", "exec /root/kubelet ")),
         )
     ),
-    says="the kubelet of the first worker is of an older version",
+    says="the first worker runs an older kubelet version",
     cause="kubelet-version-skew",
     object="Node {name of first worker}",
     must_fail=("nodes-have-version",),
@@ -188,7 +188,7 @@ POD_RANGE_OUTSIDE = Fault(
     cause="pod-range-outside",
     object="Node {name of third control-plane node}",
     must_fail=("nodes-have-pod-network",),
-    # Its pods keep their addresses, to which the other nodes now have no route.
+    # The node's pods keep their addresses, to which the other nodes now have no route.
     may_fail=(
         "storage/restore",
         "pod-to-service",
@@ -231,7 +231,7 @@ KUBE_PROXY_STOPPED = Fault(
         "node-services-run",
         "pod-to-service",
     ),
-    # Only if the second worker announces the address.
+    # The address pool scenario fails only if the second worker announces the address.
     may_fail=("services-pool-auto-assigned", "storage/restore"),
 )
 PROGRAM_CRASHED = Fault(
@@ -287,7 +287,7 @@ KUBELET_PORT_OPEN = Fault(
         changes=((r"\Z", "readOnlyPort: 10255\n"),),
         restarts="kubelet",
     ),
-    says="the kubelet of the first worker answers anonymous clients on its read-only port",
+    says="the kubelet of the first worker accepts anonymous clients on its read-only port",
     cause="kubelet-read-only-port",
     object="KubeletSetting readOnlyPort",
     must_fail=("kubelet-read-only-port",),

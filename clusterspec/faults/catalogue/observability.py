@@ -1,4 +1,4 @@
-"""Faults of metrics, alerts, logs and traces. Each alerting rule of the lab is the symptom of its fault."""
+"""Faults in metrics, alerts, logs and traces. Each alerting rule in the lab has a fault that triggers it."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ PROMETHEUS_ABSENT = Fault(
 TARGET_DOWN = Fault(
     slug="target_down",
     kind=_arguments(f"{_APPS}/{{of metrics}}/daemonsets/node-exporter", _replaced((":9100", ":9101"))),
-    says="node-exporter listens on another port than the one that is scraped",
+    says="node-exporter listens on a different port than Prometheus scrapes",
     cause="TargetDown",
     object="Target node-exporter/*",
     must_fail=("targets-up", "nodes-exported", "node-series-stored"),
@@ -104,7 +104,7 @@ SCRAPE_SELECTOR_MISSPELT = Fault(
 RULE_BROKEN = Fault(
     slug="rule_broken",
     kind=_configured("prometheus-rules", "added.rules.yaml", _rule("up * on (job) up"), _PROMETHEUS),
-    says="a rule is valid, and fails at every evaluation because it joins many series with many",
+    says="a valid rule fails at every evaluation because of a many-to-many join",
     cause="RuleFailed",
     object="Rule added/added",
     must_fail=("rules-evaluate",),
@@ -136,7 +136,7 @@ METRICS_RETENTION_SHORT = Fault(
 METRICS_LIMIT_SMALL = Fault(
     slug="metrics_limit_small",
     kind=_arguments(_PROMETHEUS, _replaced((r"retention\.size=.*", "retention.size=32MB"))),
-    says="Prometheus' size limit deletes samples long before their time",
+    says="the Prometheus size limit deletes samples long before the retention period ends",
     cause="NoRoom",
     object="Service {metrics.service}",
     must_fail=("metrics-have-room",),
@@ -149,7 +149,7 @@ ALERTMANAGER_UNKNOWN = Fault(
     kind=_configured(
         "prometheus", "prometheus.yaml", _replaced((r"^(\s+alertmanagers:).*$", r"\1 []")), _PROMETHEUS
     ),
-    says="Prometheus sends its alerts to no Alertmanager",
+    says="Prometheus has no Alertmanager configured",
     cause="NotSent",
     object="Service {metrics.service}",
     must_fail=("watchdog-fires", "alert-arrives"),
@@ -183,7 +183,7 @@ ROUTE_MISSING = Fault(
         "route:\n  receiver: 'null'\nreceivers:\n- name: 'null'\n",
         _ALERTMANAGER,
     ),
-    says="every alert goes to a receiver that sends nothing, as kube-prometheus-stack installs it",
+    says="every alert goes to a null receiver, which is the kube-prometheus-stack default",
     cause="AlertNotRouted",
     object="Receiver *",
     must_fail=("alerts-routed", "alert-arrives"),
@@ -197,7 +197,7 @@ ROUTE_MISSING = Fault(
 RECEIVER_STOPPED = Fault(
     slug="receiver_stopped",
     kind=ProgramInterrupted("alert-receiver", on="internet"),
-    says="the receiver of alerts does not run",
+    says="the alert receiver is stopped",
     cause="NotDelivered",
     object="Receiver {alerts.test_receiver}",
     must_fail=("alert-arrives",),
@@ -215,9 +215,9 @@ SILENCE_FORGOTTEN = Fault(
 )
 LOG_STORE_FULL = Fault(
     slug="log_store_full",
-    # The lab's volumes share the disk of its machine, which must not be filled.
+    # Raise the free-space threshold instead of filling the volume, because lab volumes share the host's disk.
     kind=_arguments(_LOGS, Also(("-storage.minFreeDiskSpaceBytes=1000TB",))),
-    says="the log store has less free space than it needs, and accepts no line",
+    says="the log store is low on disk space and rejects new logs",
     cause="StoreFull",
     object="* {logs.service}*",
     must_fail=("logs-have-room", "no-critical-alert", *_PRINTED),
@@ -228,7 +228,7 @@ LOG_STORE_FULL = Fault(
 LOGS_RETENTION_SHORT = Fault(
     slug="logs_retention_short",
     kind=_arguments(_LOGS, _replaced(("retentionPeriod=.*", "retentionPeriod=3d"))),
-    says="the log store keeps its lines for three days",
+    says="the log store retains logs for only three days",
     cause="RetentionShort",
     object="Service {logs.service}",
     must_fail=("logs-kept",),
@@ -242,7 +242,7 @@ _AVOIDS: dict[str, Any] = {
 COLLECTOR_MISSING = Fault(
     slug="collector_missing",
     kind=ObjectChanged(_COLLECTOR, {"spec": {"template": {"spec": {"affinity": _AVOIDS}}}}, settles=True),
-    says="the first worker has no log collector, and the DaemonSet is complete without it",
+    says="the log collector DaemonSet reports ready but excludes the first worker",
     cause="CollectorDown",
     object="DaemonSet {logs.collector}",
     must_fail=_PRINTED,
@@ -253,7 +253,7 @@ COLLECTOR_MISSING = Fault(
 LOGS_RATE_LIMITED = Fault(
     slug="logs_rate_limited",
     kind=_arguments(_COLLECTOR, Also(("-remoteWrite.rateLimit=1",))),
-    says="a rate limit of the collectors holds lines back",
+    says="a rate limit in the log collectors delays log lines",
     cause="RateLimited",
     object="DaemonSet {logs.collector}",
     must_fail=("burst-found",),
@@ -273,7 +273,7 @@ NAMESPACE_NOT_COLLECTED = Fault(
             ObjectAdded(f"{_APPS}/unlogged/deployments", kubernetes.unstarted("prints", _PRINTS, replicas=1)),
         )
     ),
-    says="a filter of the collectors leaves out a namespace",
+    says="a log collector filter excludes a namespace",
     cause="NotCollected",
     object="Namespace unlogged",
     must_fail=("namespaces-logged", "pods-logged"),
@@ -290,7 +290,7 @@ STORES_PUBLISHED = Fault(
             _published("{of logs}", "victoria-logs", 9428),
         )
     ),
-    says="Prometheus, Alertmanager and the log store have node ports, without a login",
+    says="Prometheus, Alertmanager and the log store are exposed on NodePorts without authentication",
     cause="OpenToStrangers",
     object="Service */published-*",
     must_fail=tuple(f"stores-refuse-strangers[{store}]" for store in ("metrics", "alerts", "logs")),
@@ -304,7 +304,7 @@ OTLP_PORT_CLOSED = Fault(
         f"{_CORE}/{{of metrics}}/services/jaeger",
         {"spec": {"ports": Also(({"name": "otlp-http", "port": 4318, "targetPort": 4319},))}},
     ),
-    says="the Service for OTLP leads to a port on which nothing listens",
+    says="the OTLP Service points to a port on which nothing listens",
     cause="OtlpClosed",
     object="Service {of metrics}/jaeger",
     must_fail=("span-found",),
@@ -315,7 +315,7 @@ OTLP_PORT_CLOSED = Fault(
 TRACES_PUBLISHED = Fault(
     slug="traces_published",
     kind=_published("{of metrics}", "jaeger", 16686),
-    says="Jaeger has a node port, without a login",
+    says="Jaeger is exposed on a NodePort without authentication",
     cause="OpenToStrangers",
     object="Service */published-jaeger",
     must_fail=("stores-refuse-strangers[traces]",),

@@ -1,4 +1,4 @@
-"""Faults of path MTU discovery between PowerDNS and the VPS."""
+"""Faults in path MTU discovery between PowerDNS and the VPS."""
 
 from __future__ import annotations
 

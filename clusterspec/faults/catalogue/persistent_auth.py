@@ -1,4 +1,4 @@
-"""Faults of layer 00: the sealing key pair."""
+"""Faults in the sealing key pair, which is stored in layer 00 and survives rebuilds."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _DAYS_LEFT = 10
 
 
 def _another_key(_target: Target, file: Path) -> None:
-    """Write a private key without a certificate; a short one, which is generated quickly."""
+    """Write a private key that matches no certificate. The key is short so that generation is fast."""
     key = generate_private_key(public_exponent=65537, key_size=2048)
     secret = key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
@@ -49,7 +49,7 @@ def _ends_soon(_target: Target, file: Path) -> None:
 SEALING_KEY_REPLACED = Fault(
     slug="sealing_key_replaced",
     kind=FileMade(LAYER_00, _KEY, _another_key),
-    says="the sealing key of layer 00 does not belong to its certificate",
+    says="the sealing key in layer 00 does not match its certificate",
     cause="sealedsecret-wrong-keypair",
     object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("sealing-key-strong",),
@@ -62,6 +62,6 @@ SEALING_CERTIFICATE_ENDING = Fault(
     cause="sealing-certificate-ending",
     object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("sealing-certificate-valid",),
-    # The new certificate has another serial number.
+    # The new certificate has a different serial number.
     may_fail=("controller-has-layer-00-key", "controller-serves-layer-00-certificate"),
 )

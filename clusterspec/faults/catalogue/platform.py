@@ -1,4 +1,4 @@
-"""Faults of the registry cache, the backups and the start order."""
+"""Faults in the registry cache, backups and startup order."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _EMPTY = {"containers": {EACH: {"command": _NOTHING, "args": _NOTHING}}}
 
 
 def without_fallback(on: str) -> files.FileChanged:
-    """The mirror of these nodes falls back to the cache itself."""
+    """Return a fault kind that makes the selected nodes fall back to the cache instead of the upstream registry."""
     change = (r'(?ms)^server = "[^"]*"$(.*?\[host\."([^"]+)"\])', r'server = "\2"\1')
     return files.FileChanged(on=on, paths=(_HOSTS,), changes=(change,))
 
@@ -38,7 +38,7 @@ REGISTRY_DOWN = Fault(
         "websites-answer-visitor",
         "networking/vps_proxy_resilience",
         "bootstrap/second_run",
-        # It injects this fault itself.
+        # This feature injects the same fault itself.
         "platform/cache_down",
         "workloads-have-pods",
     ),
@@ -62,7 +62,7 @@ MIRROR_WITHOUT_UPSTREAM = Fault(
 )
 BACKUPS_OVERDUE = Fault(
     slug="backups_overdue",
-    # Not the time of their last success, which the CronJob controller would restore at once.
+    # Backdating the last success would not work, because the CronJob controller restores it immediately.
     kind=Together(tuple(kubernetes.ObjectChanged(job, _SUSPENDED) for job in _SNAPSHOTS)),
     says="the CronJobs that take snapshots are suspended",
     cause="backup-overdue",
@@ -119,7 +119,7 @@ NEEDS_ITSELF = Fault(
     must_fail=("dependencies-acyclic",),
     may_fail=("decisions/*", "workloads-have-pods"),
 )
-# Any fixed day would be due within a day once a year.
+# The schedule is relative to today, because a fixed date would be less than a day away once a year.
 _IN_HALF_A_YEAR = f"0 0 1 {(datetime.now(UTC).month + 5) % 12 + 1} *"
 BACKUPS_RARE = Fault(
     slug="backups_rare",

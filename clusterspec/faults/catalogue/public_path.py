@@ -1,4 +1,4 @@
-"""Faults of the public path: the VPS' proxy, and the ingress controller behind it."""
+"""Faults on the path from the internet: the VPS proxy and the ingress controller behind it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _NGINX = "nginx.ingress.kubernetes.io"
 
 
 def further_ingress(name: str, host: str, path: str = "/", **annotations: str) -> kubernetes.ObjectAdded:
-    """Return a further Ingress with TLS for the Service of the test website."""
+    """Return a fault kind that adds another TLS Ingress for the test website's Service."""
     service = {"name": "{website service}", "port": {"number": 80}}
     rule = {"path": path, "pathType": "Prefix", "backend": {"service": service}}
     return kubernetes.ObjectAdded(
@@ -44,7 +44,7 @@ def _proxy(*changes: tuple[str, str]) -> files.FileChanged:
 
 
 def _limited(service: str, size: str) -> kubernetes.ObjectChanged:
-    """The Ingresses of a service accept requests of up to this size."""
+    """Return a fault kind that limits the request body size on a service's Ingresses."""
     # Traefik, the lab's ingress controller, has a limit only where it buffers requests, as nginx does by default.
     annotations = {f"{_NGINX}/proxy-body-size": size, f"{_NGINX}/proxy-request-buffering": "on"}
     ingresses = kubernetes.beside(service, "networking.k8s.io/v1 ingresses/*")
@@ -54,7 +54,7 @@ def _limited(service: str, size: str) -> kubernetes.ObjectChanged:
 SNI_TERMINATED_AT_VPS = Fault(
     slug="sni_terminated_at_vps",
     kind=_proxy((r"\.{cluster.domain} cluster;", ".{cluster.domain} own_sites;")),
-    says="the VPS terminates the TLS of the cluster's websites",
+    says="the VPS terminates TLS for the cluster's websites",
     cause="sni-terminated-at-vps",
     object="VPS {vantages.vps.address}",
     must_fail=(_SAME, _VISITED, NEW_WEBSITE, VAULT_UI),
@@ -63,7 +63,7 @@ SNI_TERMINATED_AT_VPS = Fault(
 UNKNOWN_NAMES_PASSED_ON = Fault(
     slug="unknown_names_passed_on",
     kind=_proxy((r"default own_sites;", "default cluster;")),
-    says="the VPS forwards unknown names to the cluster",
+    says="the VPS forwards unknown hostnames to the cluster",
     cause="unknown-sni-leaks",
     object="VPS {vantages.vps.address}",
     must_fail=("vps-answers-itself", _OWN_SITES),
@@ -162,7 +162,7 @@ CLIENTS_FILTERED = Fault(
         _INGRESSES,
         {"metadata": {"annotations": {f"{_NGINX}/whitelist-source-range": "{cluster.node_network}"}}},
     ),
-    says="an Ingress accepts addresses of the node network only, which every client of the VPS has",
+    says="an Ingress allows only the node network, but all traffic through the VPS appears to come from there",
     cause="client-addresses-hidden",
     object="Ingress {services.test-app.namespace}/*",
     must_fail=("ingress-without-address-filter",),
@@ -171,7 +171,7 @@ CLIENTS_FILTERED = Fault(
 UPLOADS_LIMITED = Fault(
     slug="uploads_limited",
     kind=_limited("gitea", "1m"),
-    says="Gitea's Ingress accepts requests of up to 1 MB",
+    says="Gitea's Ingress limits requests to 1 MB",
     cause="upload-limit",
     object="Ingress {services.gitea.namespace}/*",
     must_fail=("large-uploads-accepted",),
@@ -180,7 +180,7 @@ UPLOADS_LIMITED = Fault(
 GIT_PUSHES_LIMITED = Fault(
     slug="git_pushes_limited",
     kind=_limited("gitea", "10m"),
-    says="Gitea's Ingress accepts requests of up to 10 MB",
+    says="Gitea's Ingress limits requests to 10 MB",
     cause="PushRefused",
     object="Application gitea",
     must_fail=("git-push-and-clone",),
@@ -189,7 +189,7 @@ GIT_PUSHES_LIMITED = Fault(
 LAYERS_LIMITED = Fault(
     slug="layers_limited",
     kind=_limited("registry", "1m"),
-    says="the registry's Ingress accepts requests of up to 1 MB",
+    says="the registry's Ingress limits requests to 1 MB",
     cause="PushRefused",
     object="Registry {services.registry.host}",
     must_fail=("image-pushed-and-pulled",),
@@ -209,7 +209,7 @@ UNPLANNED_HOST_PUBLIC = Fault(
     kind=further_ingress(
         "inside", "inside.{cluster.domain}", **{"cert-manager.io/cluster-issuer": "{acme.issuer}"}
     ),
-    says="an Ingress makes a host public that the inventory does not plan",
+    says="an Ingress publishes a host that is not in the inventory",
     cause="host-unplanned",
     object="Domain {cluster.domain}",
     must_fail=("only-planned-hosts-public",),

@@ -1,4 +1,4 @@
-"""Faults that do their harm at the next restart, renewal or loss of a node."""
+"""Latent faults that take effect at the next restart, certificate renewal or node failure."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ WEBHOOK_IN_OWN_WAY = Fault(
             }
         ],
     ),
-    says="an admission webhook must admit its own pods",
+    says="an admission webhook intercepts the creation of its own pods",
     cause="WebhookBlocksItself",
     object="ValidatingWebhookConfiguration in-own-way",
     must_fail=("webhooks-restartable",),
@@ -136,7 +136,7 @@ POD_MADE_BY_HAND = Fault(
 SECRET_CHANGED_AFTER_START = Fault(
     slug="secret_changed_after_start",
     kind=secrets.SecretOverwritten(kubernetes.beside("external-dns", "v1 secrets/powerdns-api-key")),
-    says="a Secret has another value than the one with which its pod started",
+    says="a Secret has changed since the pod that uses it started",
     cause="ChangedSinceStart",
     object=f"Secret {HERE}/powerdns-api-key",
     must_fail=("next-start-reads-same",),
@@ -145,7 +145,7 @@ SECRET_CHANGED_AFTER_START = Fault(
 DATABASE_PASSWORD_REPLACED = Fault(
     slug="database_password_replaced",
     kind=_DATABASE,
-    says="the Secret of a database has a password that the database does not know",
+    says="a database rejects the password that is stored in its Secret",
     cause="PasswordRejected",
     object="Secret {services.powerdns.namespace}/mariadb",
     must_fail=("database-passwords-valid",),
@@ -156,7 +156,7 @@ UNSEAL_KEY_REPLACED = Fault(
     kind=secrets.SecretOverwritten(
         kubernetes.beside("vault", "v1 secrets/{vault.unseal_keys}"), "unseal-key", random.token_hex
     ),
-    says="the stored unseal key is not the one of Vault's seal",
+    says="the stored unseal key cannot unseal Vault",
     cause="UnsealKeyWrong",
     object="Secret {services.vault.namespace}/{vault.unseal_keys}",
     must_fail=("unseal-keys-valid",),
@@ -168,7 +168,7 @@ SOLVER_KEY_REPLACED = Fault(
         kubernetes.beside("cert-manager", "v1 secrets/powerdns-tsig"),
         by=lambda: b64encode(random.token_bytes()).decode(),
     ),
-    says="the TSIG key of cert-manager's solver is not the one that PowerDNS has",
+    says="the TSIG key of cert-manager's solver does not match the key in PowerDNS",
     cause="SolverRefused",
     object="ClusterIssuer {acme.issuer}",
     must_fail=("renewals-possible",),
@@ -177,7 +177,7 @@ SOLVER_KEY_REPLACED = Fault(
 CAA_FOR_ANOTHER = Fault(
     slug="caa_for_another",
     kind=zones.ZoneChanged("@ CAA", ('0 issue "authority.invalid"',)),
-    says="a CAA record permits only another authority",
+    says="a CAA record permits only a different CA",
     cause="CaaForbids",
     object="DNS record {cluster.domain} CAA",
     must_fail=("renewals-possible",),

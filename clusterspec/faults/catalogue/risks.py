@@ -1,4 +1,4 @@
-"""Faults that fill something up, let it expire, open it to strangers, or change it outside Git."""
+"""Faults that exhaust capacity, let credentials expire, allow anonymous access, or make changes outside Git."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _ORDER = ("bootstrap/second_run",)
 
 
 def _shows_metrics(target: Target) -> bool:
-    """The test website answers every path, so the content counts."""
+    """Return whether /metrics serves metrics. Check the body, because the test website responds on every path."""
     vip = Pinned(target.vantages["workstation"], str(target.inventory.vips.ingress))
     answer = anonymous.get(vip, filled(target, "https://{services.test-app.host}/metrics"))
     return isinstance(answer, Response) and answer.text.startswith("# HELP")
@@ -58,7 +58,7 @@ VOLUME_FILLED = Fault(
             ),
         )
     ),
-    says="a volume holds more than was claimed",
+    says="a volume holds more data than its PVC requested",
     cause="VolumeNearlyFull",
     object=f"PersistentVolumeClaim {HERE}/filled",
     must_fail=("space-left",),
@@ -68,7 +68,7 @@ VOLUME_FILLED = Fault(
 QUOTA_USED_UP = Fault(
     slug="quota_used_up",
     kind=samples.added("v1", "ResourceQuota", "used-up", spec={"hard": {"services": "1"}}),
-    says="a ResourceQuota allows no further Service",
+    says="a ResourceQuota allows no more Services",
     cause="QuotaNearlyFull",
     object=f"ResourceQuota {HERE}/used-up",
     must_fail=("quotas-left",),
@@ -77,7 +77,7 @@ QUOTA_USED_UP = Fault(
 CONFIG_MAP_SWOLLEN = Fault(
     slug="config_map_swollen",
     kind=samples.added("v1", "ConfigMap", "swollen", data={"dashboard": "line\n" * 200_000}),
-    says="a ConfigMap has nearly the largest size that the API accepts",
+    says="a ConfigMap is close to the maximum object size",
     cause="ObjectNearlyTooLarge",
     object=f"ConfigMap {HERE}/swollen",
     must_fail=("addresses-left",),
@@ -95,7 +95,7 @@ ETCD_QUOTA_NEAR = Fault(
             ),
         )
     ),
-    says="the database of a member of etcd is near its quota",
+    says="an etcd member's database is close to its quota",
     cause="EtcdNearlyFull",
     object="etcd member *",
     must_fail=("etcd-space-left",),
@@ -115,7 +115,7 @@ STORED_CERTIFICATE_ENDING = Fault(
         "ending",
         data={"client.crt": made(["client.invalid"], by="an authority", days=3)[0].decode()},
     ),
-    says="a certificate in a ConfigMap ends in three days",
+    says="a certificate in a ConfigMap expires in three days",
     cause="ExpiresSoon",
     object=f"ConfigMap {HERE}/ending",
     must_fail=("stored-credentials-last",),
@@ -124,7 +124,7 @@ STORED_CERTIFICATE_ENDING = Fault(
 VAULT_TOKEN_ENDING = Fault(
     slug="vault_token_ending",
     kind=products.TokenStored(kubernetes.beside("external-dns", "v1 secrets"), "47h"),
-    says="a Secret holds a token of Vault with 47 hours left",
+    says="a Secret holds a Vault token that expires in 47 hours",
     cause="ExpiresSoon",
     object=f"Secret {HERE}/{NAME}",
     must_fail=("vault-tokens-last",),
@@ -133,7 +133,7 @@ VAULT_TOKEN_ENDING = Fault(
 PROVIDER_KEY_ENDING = Fault(
     slug="provider_key_ending",
     kind=products.ProviderKeyAdded(days=3),
-    says="the certificate of a key of the identity provider ends in three days",
+    says="the certificate of an identity provider key expires in three days",
     cause="ExpiresSoon",
     object="Keycloak realm *",
     must_fail=("issued-credentials-last",),
@@ -143,7 +143,7 @@ REPOSITORY_PUBLIC = Fault(
     kind=products.AddedToGitea(
         "/user/repos", {"name": NAME, "private": False}, f"/repos/ADMINISTRATOR/{NAME}"
     ),
-    says="anybody may read a repository of Gitea",
+    says="a Gitea repository is readable without a login",
     cause="AnonymousRead",
     object="Application gitea",
     must_fail=("applications-closed",),
@@ -191,7 +191,7 @@ METRICS_PUBLISHED = Fault(
     object="Host {services.test-app.host}",
     must_fail=("internals-not-public",),
     may_fail=(*_ORDER, "networking/ingress", "only-planned-hosts-public"),
-    shows=Gate(_shows_metrics, "the website answers with metrics", bool),
+    shows=Gate(_shows_metrics, "the website serves metrics", bool),
 )
 ROLE_GRANTED_TO_ALL = Fault(
     slug="role_granted_to_all",
@@ -212,7 +212,7 @@ POD_MADE_ADMINISTRATOR = Fault(
         "cluster-admin",
         {"kind": "ServiceAccount", "namespace": HERE, "name": "{services.external-dns.workload}"},
     ),
-    says="the account of an application administers the cluster",
+    says="an application's ServiceAccount is bound to cluster-admin",
     cause="PodAdministersCluster",
     object="ClusterRoleBinding too-much",
     must_fail=("no-pod-administers",),
@@ -224,7 +224,7 @@ VAULT_ROLE_UNBOUND = Fault(
         f"auth/kubernetes/role/{NAME}",
         {"bound_service_account_names": ["*"], "bound_service_account_namespaces": ["*"]},
     ),
-    says="a role of Vault admits every service account",
+    says="a Vault role accepts every ServiceAccount",
     cause="BoundToEveryAccount",
     object=f"Vault role auth/kubernetes/role/{NAME}",
     must_fail=("vault-roles-bound",),
@@ -242,7 +242,7 @@ VAULT_POLICY_ADDED = Fault(
 REALM_CHANGED_BY_HAND = Fault(
     slug="realm_changed_by_hand",
     kind=identity.ProviderChanged("realm", {"ssoSessionMaxLifespan": 31536000}),
-    says="sessions at the identity provider were made to last a year",
+    says="the identity provider's session lifetime was manually raised to one year",
     cause="SettingChanged",
     object="Keycloak realm *",
     must_fail=("settings-as-accepted[the identity provider]",),
@@ -250,7 +250,7 @@ REALM_CHANGED_BY_HAND = Fault(
 ORGANIZATION_ADDED = Fault(
     slug="organization_added",
     kind=products.AddedToGitea("/orgs", {"username": NAME, "visibility": "private"}, f"/orgs/{NAME}"),
-    says="Gitea has an organization that was made by hand",
+    says="Gitea has an organization that was created manually",
     cause="SettingAdded",
     object=f"Gitea organization {NAME}",
     must_fail=("settings-as-accepted[the applications]",),
@@ -267,7 +267,7 @@ RECORD_ADDED_BY_HAND = Fault(
 BINDING_ADDED_BY_HAND = Fault(
     slug="binding_added_by_hand",
     kind=samples.binding("RoleBinding", "by-hand", "view", {"kind": "User", "name": "nobody"}),
-    says="a role was bound by hand",
+    says="a RoleBinding was created manually",
     cause="SettingAdded",
     object=f"RoleBinding {HERE}/by-hand",
     must_fail=("rbac-as-accepted",),
@@ -284,7 +284,7 @@ BACKUP_JOB_DELETED = Fault(
             kubernetes.ObjectDeleted("/apis/batch/v1/namespaces/{vault snapshots}"),
         )
     ),
-    says="the CronJob of Vault's snapshots was deleted while Flux is suspended",
+    says="the Vault snapshot CronJob was deleted while Flux was suspended",
     cause="Deleted",
     object="CronJob {services.vault.namespace}/*",
     must_fail=("nothing-lost",),

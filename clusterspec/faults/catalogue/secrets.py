@@ -1,4 +1,4 @@
-"""Faults of Vault, External Secrets, Reloader and sealed-secrets."""
+"""Faults in Vault, External Secrets, Reloader and sealed-secrets."""
 
 from __future__ import annotations
 
@@ -223,7 +223,7 @@ RESTART_NOT_ASKED = Fault(
 SEALING_KEY_RENEWED = Fault(
     slug="sealing_key_renewed",
     kind=secrets.SealingKeyAdded(instead=False),
-    says="the sealed-secrets controller has a newer key pair besides that of layer 00",
+    says="the sealed-secrets controller has a newer key pair in addition to the layer 00 key pair",
     cause="sealing-key-renewed",
     object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("controller-serves-layer-00-certificate",),
@@ -232,7 +232,7 @@ SEALING_KEY_RENEWED = Fault(
 CLUSTER_SEALING_KEY_REPLACED = Fault(
     slug="cluster_sealing_key_replaced",
     kind=secrets.SealingKeyAdded(instead=True),
-    says="the cluster has another sealing key pair than layer 00",
+    says="the cluster's sealing key pair differs from the key pair in layer 00",
     cause="sealedsecret-wrong-keypair",
     object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=(
@@ -259,7 +259,7 @@ SEALED_FOR_ANOTHER = Fault(
     cause="sealedsecret-wrong-keypair",
     object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("sealed-secrets-open",),
-    may_fail=("sealed-values-kept",),  # it reports the same object, where the suite has the key of layer 00
+    may_fail=("sealed-values-kept",),  # reports the same object if the layer 00 key is available
     harmless=True,
 )
 SEALED_SECRETS_ABSENT = Fault(
@@ -287,7 +287,7 @@ SECRET_IN_THE_CLEAR = Fault(
                     "apiVersion": "v1",
                     "kind": "Secret",
                     "metadata": {"name": "plain-text"},
-                    # No service accepts it.
+                    # No service accepts this password.
                     "stringData": {"password": "a-password-that-opens-nothing"},
                 },
             ),
@@ -323,7 +323,7 @@ SECRET_NEVER_REFRESHED = Fault(
         secretStoreRef={"kind": "ClusterSecretStore", "name": "{secret store}"},
         data=[{"secretKey": "key", "remoteRef": {"key": "sso/gitea", "property": "client_id"}}],
     ),
-    says="an ExternalSecret has the refresh interval 0: it copies the value once",
+    says="an ExternalSecret has a refresh interval of 0, so it syncs only once",
     cause="secret-never-refreshed",
     object="ExternalSecret {services.gitea.namespace}/copied-once",
     must_fail=("external-secrets-refreshed",),

@@ -1,4 +1,4 @@
-"""Faults of sign-in that no setting of the provider shows."""
+"""Login faults that are not visible in the identity provider's settings."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ IDENTITY_HEADER_BELIEVED = Fault(
         },
         rolls=_GITEA,
     ),
-    says="Gitea takes the user from a header of the proxy, which lets a visitor's own header pass",
+    says="Gitea trusts a proxy authentication header that clients can forge",
     cause="ForgedIdentityAccepted",
     object="Ingress {services.gitea.namespace}/*",
     must_fail=("forged-identity-refused",),
@@ -47,10 +47,10 @@ PROVIDER_KEYS_MISROUTED = Fault(
             },
         },
     ),
-    says="another Ingress takes the path of the identity provider's keys",
+    says="another Ingress captures the identity provider's JWKS path",
     cause="KeysNotServed",
     object="IdentityProvider {services.identity.host}",
     must_fail=("provider-serves-keys",),
-    # An application that has not kept the keys verifies no token.
+    # An application that has not cached the signing keys cannot verify tokens.
     may_fail=("identity/*", "networking/*", "certificates/*", "gitops/*"),
 )

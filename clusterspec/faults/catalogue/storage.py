@@ -1,4 +1,4 @@
-"""Faults of StorageClasses, PersistentVolumeClaims and the Deployments that mount them."""
+"""Faults in StorageClasses, PersistentVolumeClaims and the Deployments that mount them."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def _claim(name: str, **spec: object) -> kubernetes.ObjectAdded:
 
 
 def _mounting(name: str, strategy: str, **then: object) -> kubernetes.ObjectAdded:
-    """Return a single-replica Deployment that mounts the claim of its name. then: a change after its rollout."""
+    """Add a single-replica Deployment that mounts the PVC of the same name. then: a patch to apply after rollout."""
     labels = {"app": name}
     container = {
         "name": "holder",
@@ -49,7 +49,7 @@ def _mounting(name: str, strategy: str, **then: object) -> kubernetes.ObjectAdde
 
 def _held(name: str) -> tuple[kubernetes.ObjectAdded, ...]:
     """Return a Deployment whose rollout hangs: its new pod waits for the volume of the old one."""
-    # The lab does not attach volumes: there only ReadWriteOncePod keeps two pods of one node from sharing one.
+    # The lab does not attach volumes, so only ReadWriteOncePod stops two pods on one node from sharing a volume.
     modes = ["ReadWriteOncePod"]
     volume = {
         "accessModes": modes,
@@ -94,7 +94,7 @@ SECOND_DEFAULT_CLASS = Fault(
     cause="second-default-class",
     object="StorageClass *fast*",
     must_fail=("storage-class-default",),
-    # A claim gets the newer one of two defaults.
+    # With two default StorageClasses, a PVC gets the newer one.
     may_fail=(
         "volume-keeps-data",
         "volume-outlives-claim",
@@ -139,7 +139,7 @@ CLAIM_DELETED_IN_USE = Fault(
             kubernetes.DeletionRequested(f"{_CLAIMS}/doomed"),
         )
     ),
-    says="a PersistentVolumeClaim is deleted as soon as its pod ends",
+    says="a PVC is Terminating and will be removed as soon as its pod exits",
     cause="claim-deleted-in-use",
     object="PersistentVolumeClaim {services.storage.namespace}/doomed",
     must_fail=("claims-not-deleted",),
@@ -152,7 +152,7 @@ DISKS_UNSHARED = Fault(
         {"data": {"config.json": TextReplaced((("/var/lib/disks", "/var/lib/unshared"),))}},
         rolls=kubernetes.workload("storage"),
     ),
-    says="the volumes that may move are folders that each node has for itself",
+    says="volumes that should move between nodes are backed by node-local directories",
     cause="DataLeftBehind",
     object="StorageClass {storage.moving_class_name}",
     must_fail=("volume-moves",),

@@ -1,4 +1,4 @@
-"""Faults of Tailscale and Headscale, for the variant `tailnet`. The numbers are issues of these projects."""
+"""Tailscale and Headscale faults, for the `tailnet` lab variant. Comments cite upstream issue numbers."""
 
 from __future__ import annotations
 
@@ -22,15 +22,15 @@ _CONNECTED, _DIRECT = "tailnet-nodes-connected", "tailnet-paths-direct"
 _KEYS, _CERTIFICATE = "tailnet-keys-valid", "tailnet-certificate-valid"
 _BY_API = ("tailnet-one-node-per-machine", _CONNECTED, _APPROVED, _SERVED, _DIRECT, _KEYS, _CERTIFICATE)
 _DARK = (*PUBLIC, "networking/*")
-"""What may fail when the VPS does not reach the VIPs."""
+"""Features that may fail when the VPS cannot reach the VIPs."""
 _UNPROBED = {"sysctls": [{"name": "net.ipv4.tcp_mtu_probing", "value": "0"}]}
-"""Cilium 1.20 switches it on in a pod that does not say."""
+"""Disables MTU probing explicitly, because Cilium 1.20 enables it in pods by default."""
 _TLS = "etc/headscale/tls.crt"
 
 ROUTES_NOT_ACCEPTED = Fault(
     slug="routes_not_accepted",
     kind=tailnet.PreferenceSet("vps", "RouteAll", value=False),
-    says="the VPS' client accepts no routes",
+    says="the Tailscale client on the VPS does not accept routes",
     cause="RoutesNotAccepted",
     object=_VPS,
     must_fail=(_ACCEPTED, _FORWARDS),
@@ -48,7 +48,7 @@ ROUTE_NOT_ADVERTISED = Fault(
     shows=found_by(Survey.routers, "RouteNotAdvertised"),
     variant=_VARIANT,
 )
-# What a tag leaves that the policy does not count: headscale 2668.
+# This state results from a tag that the policy does not recognize: headscale 2668.
 ROUTE_NOT_APPROVED = Fault(
     slug="route_not_approved",
     kind=tailnet.ApprovalWithdrawn(SERVING),
@@ -83,7 +83,7 @@ ROUTER_KEY_EXPIRED = Fault(
 ROUTER_KEY_ENDING = Fault(
     slug="router_key_ending",
     kind=tailnet.KeyEnds(STANDBY, days=5),
-    says="the key of a standby router ends in five days",
+    says="the key of a standby router expires in five days",
     cause="KeyExpiresSoon",
     object=_ANY_NODE,
     must_fail=(_KEYS,),
@@ -99,7 +99,7 @@ ROUTER_JOINED_TWICE = Fault(
     must_fail=("tailnet-one-node-per-machine",),
     variant=_VARIANT,
 )
-# The state of headscale 3203, where it lasts after the routers have returned.
+# In headscale 3203, this state persists after the routers come back.
 ROUTERS_STOPPED = Fault(
     slug="routers_stopped",
     kind=process.ProgramInterrupted("tailscaled", _ROUTERS, by="kill"),
@@ -125,7 +125,7 @@ CONTROL_SERVER_STOPPED = Fault(
 CONTROL_CERTIFICATE_ENDING = Fault(
     slug="control_certificate_ending",
     kind=files.FileMade("vps", _TLS, tailnet.Certificate(timedelta(days=5)), restarts="headscale"),
-    says="the certificate of the control server ends in five days",
+    says="the certificate of the control server expires in five days",
     cause="CertificateExpiresSoon",
     object=CONTROL,
     must_fail=(_CERTIFICATE,),
@@ -166,7 +166,7 @@ POLICY_WITHOUT_ROUTE = Fault(
         ((r"{routes.advertised}:\*", "192.0.2.0/24:*"),),
         restarts="headscale",
     ),
-    says="the tailnet's policy allows the VPS another network than the advertised one",
+    says="the tailnet policy grants the VPS access to a different network than the advertised one",
     cause="RouteNotReceived",
     object=_VPS,
     must_fail=(_ACCEPTED, _FORWARDS),
@@ -181,7 +181,7 @@ OWN_ROUTE_ACCEPTED = Fault(
     kind=Together(
         (
             tailnet.PreferenceSet(STANDBY, "RouteAll", value=True),
-            # A kubelet that is cut off from the API runs a command only while it remembers an earlier authorization.
+            # A kubelet that cannot reach the API server runs commands only while an authorization is cached.
             network.NetworkChanged(_ROUTERS, "direct {vips.api}"),
         )
     ),
@@ -197,7 +197,7 @@ OWN_ROUTE_ACCEPTED = Fault(
 FORWARDING_REJECTED = Fault(
     slug="forwarding_rejected",
     kind=network.NetworkChanged(_ROUTERS, "iptables filter FORWARD -i tailscale0 -j REJECT"),
-    says="a rule before Tailscale's own rejects what the routers should forward",
+    says="a firewall rule ahead of Tailscale's rules rejects traffic that the routers should forward",
     cause="RouterNotForwarding",
     object=_ANY_NODE,
     must_fail=(_FORWARDS,),
@@ -217,7 +217,8 @@ TUNNEL_RELAYED = Fault(
     shows=found_by(Survey.paths, "Relayed"),
     variant=_VARIANT,
 )
-# headscale 2129. The kernel closes the connections of a lab's machine that loses power; a real machine says nothing.
+# headscale 2129. When a lab machine is powered off, the host kernel closes its connections. A real machine sends
+# nothing, so drop those packets.
 ROUTER_LOSS_SILENT = Fault(
     slug="router_loss_silent",
     kind=Together(
@@ -230,7 +231,7 @@ ROUTER_LOSS_SILENT = Fault(
             )
         )
     ),
-    says="no packet tells the control server that a router has gone",
+    says="the control server receives no FIN, RST or ICMP packet when a router goes down",
     cause="LossUnnoticed",
     object=CONTROL,
     must_fail=("tailnet-router-lost",),
@@ -244,14 +245,14 @@ TUNNEL_BLACKHOLED = Fault(
             network.NetworkChanged(
                 _ROUTERS, "iptables filter OUTPUT -p icmp --icmp-type fragmentation-needed -j DROP"
             ),
-            # A new pod: the old one has the path MTU in its cache.
+            # The patch also replaces the pod, which clears the cached path MTU.
             kubernetes.ObjectChanged(
                 kubernetes.workload("powerdns"),
                 {"spec": {"template": {"spec": {"securityContext": _UNPROBED}}}},
             ),
         )
     ),
-    says="segments exceed the tunnel, ICMP fragmentation-needed is dropped, and PowerDNS' pod has TCP MTU probing off",
+    says="segments exceed the tunnel MTU, ICMP fragmentation-needed is dropped, and PowerDNS has MTU probing off",
     cause="axfr-pmtud-blackhole",
     object="Tunnel vps",
     must_fail=("powerdns-mtu-probing", GROWN, LARGE),

@@ -1,4 +1,4 @@
-"""Backups that succeed, can be restored, and lack something: the ways that people report after a failed restore."""
+"""Backups that succeed and can be restored but are incomplete, modelled on reports of failed restores."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def _of_powerdns(option: str) -> Together:
 EXCLUSION_TOO_WIDE = Fault(
     slug="exclusion_too_wide",
     kind=_of_gitea(_command("containers", "--host=gitea", "--host=gitea '--exclude=*.git'")),
-    says="the last backup of Gitea has excluded *.git, and with it every repository",
+    says="the last Gitea backup excluded *.git, and therefore every repository",
     cause="BackupLacksFiles",
     object=_OF_GITEA,
     must_fail=("gitea-restore",),
@@ -51,7 +51,7 @@ EXCLUSION_TOO_WIDE = Fault(
 SQLITE_WITHOUT_LOG = Fault(
     slug="sqlite_without_log",
     kind=_of_gitea({"containers": {EACH: {"volumeMounts": Also(({"name": "copy", "mountPath": "/copy"},))}}}),
-    says="the last backup of Gitea has the file of its database without the write-ahead log",
+    says="the last Gitea backup contains the SQLite database without its write-ahead log",
     cause="BackupLacksRows",
     object=_OF_GITEA,
     must_fail=("gitea-restore",),
@@ -60,7 +60,7 @@ SQLITE_WITHOUT_LOG = Fault(
 DUMP_WITHOUT_ROWS = Fault(
     slug="dump_without_rows",
     kind=_of_powerdns("--no-data"),
-    says="the last dump of PowerDNS' database has only its schema",
+    says="the last PowerDNS database dump contains only the schema",
     cause="BackupLacksRows",
     object=_OF_POWERDNS,
     must_fail=("powerdns-restore",),
@@ -69,7 +69,7 @@ DUMP_WITHOUT_ROWS = Fault(
 DUMP_WITHOUT_TABLE = Fault(
     slug="dump_without_table",
     kind=_of_powerdns("--ignore-table=pdns.domains"),
-    says="the last dump of PowerDNS' database has left out the table of the zones",
+    says="the last PowerDNS database dump omits the domains table",
     cause="BackupLacksRows",
     object=_OF_POWERDNS,
     must_fail=("powerdns-restore",),
@@ -78,7 +78,7 @@ DUMP_WITHOUT_TABLE = Fault(
 DATABASE_FOLDER_EXCLUDED = Fault(
     slug="database_folder_excluded",
     kind=_run("identity", _command("containers", "--host=identity", "--host=identity --exclude=/data/h2")),
-    says="the last backup of the identity provider has left out the folder of its database",
+    says="the last identity provider backup omits the database directory",
     cause="BackupLacksFiles",
     object="CronJob {services.identity.namespace}/identity-backup",
     must_fail=("identity-provider-restore",),

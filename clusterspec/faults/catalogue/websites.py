@@ -1,4 +1,4 @@
-"""Faults that a visitor of a published host notices."""
+"""Faults that affect visitors of a published website."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def _annotated(service: str, annotations: dict[str, str]) -> kubernetes.ObjectCh
 HOST_WITHOUT_RECORD = Fault(
     slug="host_without_record",
     kind=further_ingress("forgotten", "forgotten.example"),
-    says="an Ingress has a host of a zone in which nothing writes its record",
+    says="an Ingress host is in a zone where nothing creates its DNS record",
     cause="HostOutsideZone",
     object="Ingress {services.test-app.namespace}/forgotten",
     must_fail=("hosts-resolve",),
@@ -32,7 +32,7 @@ HOST_WITHOUT_RECORD = Fault(
 BACKEND_ASKED_BY_TLS = Fault(
     slug="backend_asked_by_tls",
     kind=further_ingress("archive", _HOST, "/archive", **{f"{_NGINX}/backend-protocol": "HTTPS"}),
-    says="an Ingress speaks TLS to a pod that speaks plain HTTP",
+    says="an Ingress connects with TLS to a pod that serves plain HTTP",
     cause="ErrorAnswer",
     object="Ingress {services.test-app.namespace}/archive",
     must_fail=("hosts-answer",),
@@ -55,7 +55,7 @@ PHOTOS_REFUSED = Fault(
     slug="photos_refused",
     # Traefik, the lab's ingress controller, has a limit only where it buffers requests.
     kind=_annotated("vault", {f"{_NGINX}/proxy-body-size": "1m", f"{_NGINX}/proxy-request-buffering": "on"}),
-    says="an Ingress limits requests to 1 MB, for a website without a planned size of uploads",
+    says="an Ingress limits requests to 1 MB for a website that has no upload size in the inventory",
     cause="UploadRefused",
     object="Ingress {services.vault.namespace}/*",
     must_fail=("proxy-passes-uploads",),
@@ -69,7 +69,7 @@ LOGIN_CHECK_ADMITS_ALL = Fault(
         "/index.html",
         **{f"{_NGINX}/auth-url": "http://{website service}.{services.test-app.namespace}.svc.cluster.local/"},
     ),
-    says="an Ingress has each request checked at a page that answers 200 to everybody",
+    says="an Ingress uses an auth URL that returns HTTP 200 for every request",
     cause="LoginNotAsked",
     object="Ingress {services.test-app.namespace}/staff",
     must_fail=("protected-paths-ask-for-login",),
@@ -78,7 +78,7 @@ LOGIN_CHECK_ADMITS_ALL = Fault(
 PRIVATE_LIST_ADMITS_INTERNET = Fault(
     slug="private_list_admits_internet",
     kind=_annotated("flux-receiver", {f"{_NGINX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}),
-    says="a website admits only private addresses, and every client of the VPS has one",
+    says="a website allows only private addresses, but all traffic through the VPS appears to come from one",
     cause="InternalHostPublic",
     object="Ingress {services.flux-receiver.namespace}/*",
     must_fail=("internal-hosts-not-public",),
@@ -90,7 +90,7 @@ UPGRADE_HEADER_REMOVED = Fault(
         "/apis/gateway.networking.k8s.io/v1/namespaces/home/httproutes/homepage",
         {"spec": {"rules": {EACH: {"filters": [_WITHOUT_UPGRADE]}}}},
     ),
-    says="a filter of an HTTPRoute removes the header Upgrade",
+    says="an HTTPRoute filter removes the Upgrade header",
     cause="WebSocketRefused",
     object="HTTPRoute home/homepage",
     must_fail=("proxy-passes-websockets",),

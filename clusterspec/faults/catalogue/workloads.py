@@ -1,4 +1,4 @@
-"""Faults that only the next pod, rollout or drain meets: quotas, webhooks, budgets, paused and idle workloads."""
+"""Faults that affect only the next pod, rollout or drain: quotas, webhooks, PDBs, paused and idle workloads."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _WAITS: dict[str, Any] = {
 
 
 def _webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
-    """Return a configuration of one webhook, whose Service does not exist."""
+    """Return a fault kind that adds a validating webhook whose Service does not exist."""
     service = {"namespace": "{services.gitea.namespace}", "name": "absent"}
     complete = {
         "name": f"{name}.clusterspec.invalid",
@@ -49,7 +49,7 @@ ROLLOUT_STUCK = Fault(
         kubernetes.unstarted("never-updated", _WAITS, replicas=1),
         then={"spec": {"template": {"spec": {"nodeSelector": {"clusterspec/fault": "nowhere"}}}}},
     ),
-    says="the new pod of a Deployment never runs, and the old one serves on",
+    says="the new pod of a Deployment never runs, and the old one keeps serving",
     cause="rollout-stuck",
     object="Deployment {services.test-app.namespace}/never-updated",
     shows=symptoms.both(
@@ -91,7 +91,7 @@ QUOTA_EXHAUSTED = Fault(
             "spec": {"hard": {"pods": "1"}},
         },
     ),
-    says="a ResourceQuota allows no further pod in a namespace",
+    says="a ResourceQuota allows no more pods in a namespace",
     cause="QuotaExceeded",
     object="ResourceQuota {services.gitea.namespace}/outgrown",
     must_fail=(_ADMITTED,),
@@ -105,7 +105,7 @@ ADMISSION_WEBHOOK_DEAD = Fault(
         rules=[{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}],
         namespaceSelector={"matchLabels": {"kubernetes.io/metadata.name": "{services.gitea.namespace}"}},
     ),
-    says="an admission webhook for pods does not answer",
+    says="an admission webhook for pods does not respond",
     cause="NextPodRefused",
     object="ValidatingWebhookConfiguration clusterspec-fault-pods",
     must_fail=(_ADMITTED,),
@@ -150,7 +150,7 @@ AGGREGATED_API_DEAD = Fault(
     cause="aggregated-api-dead",
     object="Service {services.gitea.namespace}/absent",
     must_fail=("aggregated-apis-available",),
-    # The namespace controller cannot list what is in a deleted namespace, and keeps it.
+    # The namespace controller cannot list all resources, so deleted namespaces stay Terminating.
     may_fail=("*",),
     alone=True,
 )
@@ -169,7 +169,7 @@ WEBHOOK_AUTHORITY_ENDING = Fault(
         ],
         clientConfig={"caBundle": _ENDING},
     ),
-    says="the authority of a webhook expires in three days",
+    says="a webhook's CA expires in three days",
     cause="cluster-certificate-ending",
     object="Certificate of nothing.clusterspec.invalid",
     must_fail=("cluster-certificates-valid[the webhooks' authorities]",),
@@ -191,7 +191,7 @@ MEMORY_LIMIT_REACHED = Fault(
                     {
                         **_WAITS,
                         "image": "{image}",
-                        # Only at its first start: tail keeps the endless line in memory.
+                        # On the first start only, tail buffers an endless line until the container is OOMKilled.
                         "command": [
                             "sh",
                             "-c",
@@ -204,7 +204,7 @@ MEMORY_LIMIT_REACHED = Fault(
             },
         },
     ),
-    says="a container has reached its memory limit, and runs again",
+    says="a container was OOMKilled and has restarted",
     cause="out-of-memory",
     object="Pod {services.gitea.namespace}/hungry",
     must_fail=("none-out-of-memory",),
