@@ -24,28 +24,32 @@ def discover() -> Mapping[str, Fault]:
         ValueError: two faults have the same slug.
 
     """
-    found: dict[str, Fault] = {}
-    for fault in _constants():
-        if fault.slug in found:
+    faults: dict[str, Fault] = {}
+    for fault in _iter_faults():
+        if fault.slug in faults:
             raise ValueError(f"two faults are called {fault.slug!r}")
-        found[fault.slug] = fault
-    return dict(sorted(found.items()))
+        faults[fault.slug] = fault
+    return dict(sorted(faults.items()))
 
 
 def relation() -> Mapping[str, tuple[str, ...]]:
     """Map each root cause to the patterns of the scenarios that it can make fail."""
-    found: dict[str, tuple[str, ...]] = {}
+    patterns_by_cause: dict[str, tuple[str, ...]] = {}
     for fault in discover().values():
-        found[fault.cause] = (*found.get(fault.cause, ()), *fault.must_fail, *fault.may_fail)
-    return found
+        patterns_by_cause[fault.cause] = (
+            *patterns_by_cause.get(fault.cause, ()),
+            *fault.must_fail,
+            *fault.may_fail,
+        )
+    return patterns_by_cause
 
 
 def causes(scenario: Name) -> tuple[str, ...]:
     """Return the root causes of all faults that must make a scenario fail."""
-    return tuple(dict.fromkeys(each.cause for each in discover().values() if each.turns(scenario)))
+    return tuple(dict.fromkeys(fault.cause for fault in discover().values() if fault.turns(scenario)))
 
 
-def _constants() -> Iterator[Fault]:
-    for module in sorted(pkgutil.iter_modules(__path__), key=lambda each: each.name):
-        held = vars(importlib.import_module(f"{__name__}.{module.name}"))
-        yield from (value for value in held.values() if isinstance(value, Fault))
+def _iter_faults() -> Iterator[Fault]:
+    for module in sorted(pkgutil.iter_modules(__path__), key=lambda module_info: module_info.name):
+        module_globals = vars(importlib.import_module(f"{__name__}.{module.name}"))
+        yield from (value for value in module_globals.values() if isinstance(value, Fault))

@@ -12,7 +12,7 @@ from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _VARIANT = "backlog"
-_STAND_INS = {
+_SIMULATED_APPLICATIONS = {
     "Jellyfin": "media streaming",
     "Radarr": "films",
     "Sonarr": "series",
@@ -26,46 +26,48 @@ _STAND_INS = {
 _WITHOUT_VOLUME = {"volumes": Also(({"name": "data", "emptyDir": {}},))}
 
 
-def _deployment(namespace: str, name: str) -> str:
+def _get_deployment_path(namespace: str, name: str) -> str:
     return f"/apis/apps/v1/namespaces/{namespace}/deployments/{name}"
 
 
-def _pods(namespace: str, name: str, spec: Mapping[str, Any]) -> ObjectChanged:
-    return ObjectChanged(_deployment(namespace, name), {"spec": {"template": {"spec": spec}}}, settles=True)
+def _patch_pod_spec(namespace: str, name: str, spec: Mapping[str, Any]) -> ObjectChanged:
+    return ObjectChanged(
+        _get_deployment_path(namespace, name), {"spec": {"template": {"spec": spec}}}, settles=True
+    )
 
 
-def _arguments(namespace: str, name: str, arguments: Also | TextReplaced) -> ObjectChanged:
-    return _pods(namespace, name, {"containers": {EACH: {"args": arguments}}})
+def _change_arguments(namespace: str, name: str, arguments: Also | TextReplaced) -> ObjectChanged:
+    return _patch_pod_spec(namespace, name, {"containers": {EACH: {"args": arguments}}})
 
 
-def _opened(namespace: str, name: str) -> ObjectChanged:
+def _remove_login(namespace: str, name: str) -> ObjectChanged:
     annotations = dict.fromkeys(f"nginx.ingress.kubernetes.io/auth-{key}" for key in ("url", "signin"))
     path = f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses/{name}"
     return ObjectChanged(path, {"metadata": {"annotations": annotations}})
 
 
-def _qbittorrent(changes: Mapping[str, tuple[tuple[str, str], ...]]) -> ObjectChanged:
+def _reconfigure_qbittorrent(changes: Mapping[str, tuple[tuple[str, str], ...]]) -> ObjectChanged:
     return ObjectChanged(
         "/api/v1/namespaces/media/configmaps/qbittorrent",
         {"data": {file: TextReplaced(pairs) for file, pairs in changes.items()}},
-        rolls=_deployment("media", "qbittorrent"),
+        rolls=_get_deployment_path("media", "qbittorrent"),
     )
 
 
-def _beside_tunnel(network: str) -> tuple[str, str]:
+def _bypass_tunnel(network: str) -> tuple[str, str]:
     return "^for outside in ", f"iptables -A OUTPUT -d {network} -j ACCEPT\nfor outside in {network} "
 
 
-def _drive(pattern: str, by: str) -> ObjectChanged:
-    pod = {"containers": {EACH: {"command": TextReplaced(((pattern, by),))}}}
+def _edit_drive_backup(pattern: str, replacement: str) -> ObjectChanged:
+    pod = {"containers": {EACH: {"command": TextReplaced(((pattern, replacement),))}}}
     path = "/apis/batch/v1/namespaces/drive-backup/cronjobs/drive-backup"
     return ObjectChanged(path, {"spec": {"jobTemplate": {"spec": {"template": {"spec": pod}}}}})
 
 
-_RESTARTED = symptoms.runs(_deployment("media", "qbittorrent"), "clusterspec/restarted-for")
+_RESTARTED = symptoms.runs(_get_deployment_path("media", "qbittorrent"), "clusterspec/restarted-for")
 SYNCTHING_VOLUME_REMOVED = Fault(
     slug="syncthing_volume_removed",
-    kind=_pods("syncthing", "syncthing", _WITHOUT_VOLUME),
+    kind=_patch_pod_spec("syncthing", "syncthing", _WITHOUT_VOLUME),
     says="Syncthing keeps its files in an emptyDir",
     cause="FileLost",
     object="Application syncthing/Syncthing",
@@ -76,8 +78,8 @@ TUNNEL_NAMES_LEAKED = Fault(
     slug="tunnel_names_leaked",
     kind=Together(
         (
-            _pods("media", "qbittorrent", {"dnsPolicy": "ClusterFirst", "dnsConfig": None}),
-            _qbittorrent({"tunnel.sh": (_beside_tunnel("{cluster.service_network}"),)}),
+            _patch_pod_spec("media", "qbittorrent", {"dnsPolicy": "ClusterFirst", "dnsConfig": None}),
+            _reconfigure_qbittorrent({"tunnel.sh": (_bypass_tunnel("{cluster.service_network}"),)}),
         )
     ),
     says="qBittorrent queries the cluster DNS, bypassing the VPN tunnel",
@@ -89,8 +91,8 @@ TUNNEL_NAMES_LEAKED = Fault(
 )
 TUNNEL_BYPASSED = Fault(
     slug="tunnel_bypassed",
-    kind=_qbittorrent(
-        {"tunnel.sh": (_beside_tunnel("{vantages.vps.address}"),), "qBittorrent.conf": (("=wg0$", "=eth0"),)}
+    kind=_reconfigure_qbittorrent(
+        {"tunnel.sh": (_bypass_tunnel("{vantages.vps.address}"),), "qBittorrent.conf": (("=wg0$", "=eth0"),)}
     ),
     says="qBittorrent's VPN tunnel is up, but downloads bypass it",
     cause="TunnelBypassed",
@@ -101,7 +103,7 @@ TUNNEL_BYPASSED = Fault(
 )
 ACTIVITYWATCH_LOGIN_REMOVED = Fault(
     slug="activitywatch_login_removed",
-    kind=_opened("activitywatch", "activitywatch"),
+    kind=_remove_login("activitywatch", "activitywatch"),
     says="the ActivityWatch Ingress does not require a login",
     cause="DataOpenToStrangers",
     object="Host activitywatch.*",
@@ -111,7 +113,7 @@ ACTIVITYWATCH_LOGIN_REMOVED = Fault(
 )
 DRIVE_DELETIONS_FOLLOWED = Fault(
     slug="drive_deletions_followed",
-    kind=_drive(" --backup-dir=.*", ""),
+    kind=_edit_drive_backup(" --backup-dir=.*", ""),
     says="files deleted from the Drive are also deleted from the backup",
     cause="FileLost",
     object="CronJob drive-backup/drive-backup",
@@ -120,7 +122,7 @@ DRIVE_DELETIONS_FOLLOWED = Fault(
 )
 BAZEL_CACHE_OPENED = Fault(
     slug="bazel_cache_opened",
-    kind=_arguments("bazel-remote", "bazel-remote", TextReplaced((("(--htpasswd_file=).*", r"\1"),))),
+    kind=_change_arguments("bazel-remote", "bazel-remote", TextReplaced((("(--htpasswd_file=).*", r"\1"),))),
     says="the Bazel cache does not require a password",
     cause="DataOpenToStrangers",
     object="Host bazel-remote-cache.*",
@@ -130,7 +132,7 @@ BAZEL_CACHE_OPENED = Fault(
 )
 BAZEL_CACHE_LIMITED = Fault(
     slug="bazel_cache_limited",
-    kind=_arguments("bazel-remote", "bazel-remote", Also(("--max_blob_size=16",))),
+    kind=_change_arguments("bazel-remote", "bazel-remote", Also(("--max_blob_size=16",))),
     says="the Bazel cache rejects files larger than 16 bytes",
     cause="DataNotStored",
     object="Host bazel-remote-cache.*",
@@ -140,28 +142,43 @@ BAZEL_CACHE_LIMITED = Fault(
 APPLICATION_LOGINS_REMOVED = Fault(
     slug="application_logins_removed",
     kind=Together(
-        (_opened("media", "stand-ins"), _opened("media", "qbittorrent"), _opened("syncthing", "syncthing"))
+        (
+            _remove_login("media", "stand-ins"),
+            _remove_login("media", "qbittorrent"),
+            _remove_login("syncthing", "syncthing"),
+        )
     ),
     says="the Ingresses of Syncthing, qBittorrent and the simulated applications do not require a login",
     cause="LoginNotStarted",
     object="Host *",
-    must_fail=tuple(f"planned-service-login[{name}]" for name in (*_STAND_INS, "qBittorrent", "Syncthing")),
+    must_fail=tuple(
+        f"planned-service-login[{name}]" for name in (*_SIMULATED_APPLICATIONS, "qBittorrent", "Syncthing")
+    ),
     shows=symptoms.served("{services.syncthing.host}", "/"),
     variant=_VARIANT,
 )
 APPLICATION_ANSWERS_REMOVED = Fault(
     slug="application_answers_removed",
-    kind=Together(tuple(_arguments("media", name.lower(), Also(("-h", "/bin"))) for name in _STAND_INS)),
+    kind=Together(
+        tuple(
+            _change_arguments("media", name.lower(), Also(("-h", "/bin"))) for name in _SIMULATED_APPLICATIONS
+        )
+    ),
     says="the simulated applications are Ready but do not serve their expected responses",
     cause="ApplicationUnhealthy",
     object="Pod media/*",
-    must_fail=tuple(f"planned-service[{name}, {purpose}]" for name, purpose in _STAND_INS.items()),
+    must_fail=tuple(
+        f"planned-service[{name}, {purpose}]" for name, purpose in _SIMULATED_APPLICATIONS.items()
+    ),
     variant=_VARIANT,
 )
 MEDIA_VOLUMES_REMOVED = Fault(
     slug="media_volumes_removed",
     kind=Together(
-        tuple(_pods("media", name, _WITHOUT_VOLUME) for name in ("radarr", "sonarr", "prowlarr", "bazarr"))
+        tuple(
+            _patch_pod_spec("media", name, _WITHOUT_VOLUME)
+            for name in ("radarr", "sonarr", "prowlarr", "bazarr")
+        )
     ),
     says="the simulated *arr applications store their files in an emptyDir",
     cause="NotYetBuilt",

@@ -21,16 +21,18 @@ _DISTRUSTED = (("mirror.pem", "upstream.pem"),)
 _ORPHAN = "pvc-00000000-0000-0000-0000-000000000000_of_an_earlier_cluster"
 
 
-def _in_checkout(path: str, text: str, by: str) -> files.FileMade:
+def _edit_checkout_file(path: str, text: str, replacement: str) -> files.FileMade:
     """Return a fault kind that replaces text in a file of the operator's checkout."""
-    return files.FileMade(files.LAYER_00, f"workspace/platform/{path}", _replacing(text, by))
+    return files.FileMade(
+        files.LAYER_00, f"workspace/platform/{path}", _make_text_replacer(text, replacement)
+    )
 
 
-def _replacing(text: str, by: str) -> Callable[[Target, Path], None]:
-    def make(_target: Target, file: Path) -> None:
-        file.write_text(file.read_text().replace(text, by))
+def _make_text_replacer(text: str, replacement: str) -> Callable[[Target, Path], None]:
+    def replace_text(_target: Target, file: Path) -> None:
+        file.write_text(file.read_text().replace(text, replacement))
 
-    return make
+    return replace_text
 
 
 DATABASE_KEEPS_PASSWORD = Fault(
@@ -162,7 +164,7 @@ VOLUME_ORPHANED = Fault(
 )
 HOOK_IGNORES_VIOLATIONS = Fault(
     slug="hook_ignores_violations",
-    kind=_in_checkout(".githooks/pre-commit", 'HEAD "$staged"', 'HEAD "$staged" | cat'),
+    kind=_edit_checkout_file(".githooks/pre-commit", 'HEAD "$staged"', 'HEAD "$staged" | cat'),
     says="the pre-commit hook pipes the output of its check, which hides the exit status",
     cause="TwoOwnersAccepted",
     object="Repository",
@@ -171,7 +173,7 @@ HOOK_IGNORES_VIOLATIONS = Fault(
 )
 KEYS_REPLACED_ALWAYS = Fault(
     slug="keys_replaced_always",
-    kind=_in_checkout(
+    kind=_edit_checkout_file(
         "terraform/tailnet-keys/main.tf", "triggers_replace = each.value", "triggers_replace = timestamp()"
     ),
     says="every Terraform apply creates new tailnet keys",
@@ -182,7 +184,9 @@ KEYS_REPLACED_ALWAYS = Fault(
 )
 LINT_RULES_DISABLED = Fault(
     slug="lint_rules_disabled",
-    kind=_in_checkout(".tflint.hcl", 'providers" {\n  enabled = true', 'providers" {\n  enabled = false'),
+    kind=_edit_checkout_file(
+        ".tflint.hcl", 'providers" {\n  enabled = true', 'providers" {\n  enabled = false'
+    ),
     says="the TFLint configuration disables the provider rules",
     cause="LintRuleOff",
     object="File .tflint.hcl",

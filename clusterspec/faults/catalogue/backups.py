@@ -50,11 +50,11 @@ BACKUP_STUCK = Fault(
     must_fail=("backups-work",),
     may_fail=("bootstrap/second_run",),
 )
-_FOLDERS = [
+_VOLUME_MOUNTS = [
     {"name": "files", "mountPath": "/all"},
     {"name": "files", "mountPath": "/data", "subPath": "data"},
 ]
-_SMALL = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+_STATIC_VOLUME_SPEC = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
 VOLUME_FOLDER_DELETED = Fault(
     slug="volume_folder_deleted",
     kind=Together(
@@ -65,7 +65,7 @@ VOLUME_FOLDER_DELETED = Fault(
                 "emptied",
                 namespaced=False,
                 spec={
-                    **_SMALL,
+                    **_STATIC_VOLUME_SPEC,
                     "capacity": {"storage": "1Mi"},
                     "hostPath": {"path": "/var/lib/clusterspec-fault", "type": "DirectoryOrCreate"},
                 },
@@ -74,7 +74,11 @@ VOLUME_FOLDER_DELETED = Fault(
                 "v1",
                 "PersistentVolumeClaim",
                 "emptied",
-                spec={**_SMALL, "volumeName": "emptied", "resources": {"requests": {"storage": "1Mi"}}},
+                spec={
+                    **_STATIC_VOLUME_SPEC,
+                    "volumeName": "emptied",
+                    "resources": {"requests": {"storage": "1Mi"}},
+                },
             ),
             samples.deployment(
                 "emptied",
@@ -83,7 +87,7 @@ VOLUME_FOLDER_DELETED = Fault(
                     {
                         **samples.WAITS,
                         "command": ["sh", "-c", "rmdir /all/data && exec sleep infinity"],
-                        "volumeMounts": _FOLDERS,
+                        "volumeMounts": _VOLUME_MOUNTS,
                     }
                 ],
                 volumes=[{"name": "files", "persistentVolumeClaim": {"claimName": "emptied"}}],

@@ -8,11 +8,11 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, kubernetes, process, zones
 from clusterspec.faults.kinds.together import Together
 
-_MANAGER = "/apis/cert-manager.io/v1"
-_SITES = kubernetes.beside("test-app", "cert-manager.io/v1 certificates")
+_CERT_MANAGER_API = "/apis/cert-manager.io/v1"
+_CERTIFICATES_PATH = kubernetes.beside("test-app", "cert-manager.io/v1 certificates")
 _CHAIN = "website-chain-of-environment"
 _ISSUED = "certificates-issued"
-_VISITED = "websites-answer-visitor"
+_WEBSITES_REACHABLE = "websites-answer-visitor"
 _TESTSSL = "testssl-clean"
 
 STAGING_IN_PRODUCTION = Fault(
@@ -27,7 +27,7 @@ STAGING_IN_PRODUCTION = Fault(
         "staging-root-trusted-inside-only",
         "issuer-asks-environment",
         NEW_WEBSITE,
-        _VISITED,
+        _WEBSITES_REACHABLE,
     ),
     may_fail=OTHERWISE,
     shows=symptoms.chain("test-app", by="staging"),
@@ -47,7 +47,7 @@ CERTIFICATE_EXPIRED = Fault(
         "certificate-names-website",
         "renewal-before-expiry",
         _TESTSSL,
-        _VISITED,
+        _WEBSITES_REACHABLE,
     ),
     may_fail=(*OTHERWISE, "workloads-have-pods"),
     shows=symptoms.chain("test-app", by=""),
@@ -65,13 +65,13 @@ TLS_SECRET_MISSING = Fault(
     says="the Ingress of a website names a TLS Secret that does not exist",
     cause="tls-secret-missing",
     object="Secret {services.test-app.namespace}/does-not-exist",
-    must_fail=(_CHAIN, "certificate-names-website", _VISITED, "hosts-have-certificates"),
+    must_fail=(_CHAIN, "certificate-names-website", _WEBSITES_REACHABLE, "hosts-have-certificates"),
     may_fail=OTHERWISE,
 )
 ISSUER_UNKNOWN = Fault(
     slug="issuer_unknown",
     kind=kubernetes.ObjectAdded(
-        _SITES,
+        _CERTIFICATES_PATH,
         {
             "apiVersion": "cert-manager.io/v1",
             "kind": "Certificate",
@@ -93,7 +93,7 @@ ISSUER_UNKNOWN = Fault(
 PROVEN_BY_HTTP = Fault(
     slug="proven_by_http",
     kind=kubernetes.ObjectAdded(
-        f"{_MANAGER}/clusterissuers",
+        f"{_CERT_MANAGER_API}/clusterissuers",
         {
             "apiVersion": "cert-manager.io/v1",
             "kind": "ClusterIssuer",

@@ -7,10 +7,10 @@ from clusterspec.faults.kinds import cilium, kubernetes, network
 from clusterspec.faults.kinds.together import Together
 
 _WORKLOADS = f"/apis/apps/v1/namespaces/{cilium.NAMESPACE}"
-_ELSEWHERE = {"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["{name of last worker}"]}
-_REQUIRED = {
+_NOT_LAST_WORKER = {"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["{name of last worker}"]}
+_NODE_AFFINITY = {
     "requiredDuringSchedulingIgnoredDuringExecution": {
-        "nodeSelectorTerms": [{"matchExpressions": [_ELSEWHERE]}]
+        "nodeSelectorTerms": [{"matchExpressions": [_NOT_LAST_WORKER]}]
     }
 }
 _WITH_NEW_PODS = (
@@ -24,19 +24,19 @@ _WITH_NEW_PODS = (
     "gitops/*",
 )
 """Categories whose scenarios may start pods on any node."""
-_UNKNOWN = "unknown-to-cilium"
+_POD_NAME = "unknown-to-cilium"
 _ADMISSION = "admissionregistration.k8s.io/v1"
 _NEW_ENDPOINT = {
     "apiGroups": ["cilium.io"],
     "apiVersions": ["*"],
     "operations": ["CREATE"],
     "resources": ["ciliumendpoints"],
-    "resourceNames": [_UNKNOWN],
+    "resourceNames": [_POD_NAME],
 }
 
 
-def _admission(kind: str, plural: str, **spec: object) -> kubernetes.ObjectAdded:
-    manifest = {"apiVersion": _ADMISSION, "kind": kind, "metadata": {"name": _UNKNOWN}, "spec": spec}
+def _add_admission_object(kind: str, plural: str, **spec: object) -> kubernetes.ObjectAdded:
+    manifest = {"apiVersion": _ADMISSION, "kind": kind, "metadata": {"name": _POD_NAME}, "spec": spec}
     return kubernetes.ObjectAdded(f"/apis/{_ADMISSION}/{plural}", manifest)
 
 
@@ -48,7 +48,7 @@ CILIUM_AGENT_MISSING = Fault(
             "spec": {
                 # The other agents are not restarted.
                 "updateStrategy": {"type": "OnDelete", "rollingUpdate": None},
-                "template": {"spec": {"affinity": {"nodeAffinity": _REQUIRED}}},
+                "template": {"spec": {"affinity": {"nodeAffinity": _NODE_AFFINITY}}},
             }
         },
     ),
@@ -78,16 +78,16 @@ CILIUM_ENDPOINT_DELETED = Fault(
     kind=Together(
         (
             # Without this policy, the agent would recreate the CiliumEndpoint within seconds.
-            _admission(
+            _add_admission_object(
                 "ValidatingAdmissionPolicy",
                 "validatingadmissionpolicies",
                 matchConstraints={"resourceRules": [_NEW_ENDPOINT]},
                 validations=[{"expression": "false"}],
             ),
-            _admission(
+            _add_admission_object(
                 "ValidatingAdmissionPolicyBinding",
                 "validatingadmissionpolicybindings",
-                policyName=_UNKNOWN,
+                policyName=_POD_NAME,
                 validationActions=["Deny"],
             ),
             kubernetes.ObjectAdded(
@@ -95,19 +95,19 @@ CILIUM_ENDPOINT_DELETED = Fault(
                 {
                     "apiVersion": "v1",
                     "kind": "Pod",
-                    "metadata": {"name": _UNKNOWN},
+                    "metadata": {"name": _POD_NAME},
                     "spec": {
                         "terminationGracePeriodSeconds": 0,
                         "containers": [{"name": "idle", "image": "{image}", "command": ["sleep", "86400"]}],
                     },
                 },
             ),
-            cilium.EndpointRemoved("{probe.namespace}", _UNKNOWN),
+            cilium.EndpointRemoved("{probe.namespace}", _POD_NAME),
         )
     ),
     says="a running pod has lost its CiliumEndpoint, and the API refuses a new one",
     cause="NoEndpoint",
-    object=f"Pod {{probe.namespace}}/{_UNKNOWN}",
+    object=f"Pod {{probe.namespace}}/{_POD_NAME}",
     must_fail=("pods-have-endpoints",),
     may_fail=("gitops/ownership", "cilium-agents-healthy"),
     variant="cilium",

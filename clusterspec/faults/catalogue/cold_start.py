@@ -9,9 +9,9 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, kubernetes, secrets
 from clusterspec.faults.kinds.together import Together
 
-_COLD, _WITHOUT_INTERNET = "cold-start", "cold-start-without-internet"
-_RESTARTED = {"spec": {"template": {"metadata": {"annotations": {"clusterspec/resolvers": "before"}}}}}
-_PULLS: dict[str, Any] = {
+_COLD_START, _WITHOUT_INTERNET = "cold-start", "cold-start-without-internet"
+_RESTART_PATCH = {"spec": {"template": {"metadata": {"annotations": {"clusterspec/resolvers": "before"}}}}}
+_ALWAYS_PULL_CONTAINER: dict[str, Any] = {
     "name": "pulls",
     "image": "{unseen image}",
     "imagePullPolicy": "Always",
@@ -24,7 +24,7 @@ CACHE_NEEDS_ITSELF = Fault(
         (
             kubernetes.ObjectChanged(
                 kubernetes.workload("registry"),
-                {"spec": {"template": {"spec": {"initContainers": [_PULLS]}}}},
+                {"spec": {"template": {"spec": {"initContainers": [_ALWAYS_PULL_CONTAINER]}}}},
                 settles=True,
             ),
             without_fallback("every node"),
@@ -33,7 +33,7 @@ CACHE_NEEDS_ITSELF = Fault(
     says="the registry cache pulls an image at each start, and the mirror of every node has no fallback",
     cause="mirror-without-fallback",
     object="Node {name of first control-plane node}",
-    must_fail=("mirrors-have-fallback", "pulls-without-cache", _COLD),
+    must_fail=("mirrors-have-fallback", "pulls-without-cache", _COLD_START),
     may_fail=(_WITHOUT_INTERNET, "bootstrap/second_run"),
 )
 RESOLVER_IN_CLUSTER = Fault(
@@ -41,7 +41,7 @@ RESOLVER_IN_CLUSTER = Fault(
     kind=Together(
         (
             # A pod keeps the resolvers that its node had when the pod started, so the revert must restart CoreDNS.
-            kubernetes.ObjectChanged(kubernetes.workload("coredns"), _RESTARTED, settles=True),
+            kubernetes.ObjectChanged(kubernetes.workload("coredns"), _RESTART_PATCH, settles=True),
             files.FileChanged(
                 on="every node",
                 paths=("/etc/resolv.conf",),
@@ -52,7 +52,7 @@ RESOLVER_IN_CLUSTER = Fault(
     says="every node uses the cluster DNS as its only resolver",
     cause="resolver-in-cluster",
     object="Resolver {cluster dns}",
-    must_fail=("node-resolvers-outside", _COLD),
+    must_fail=("node-resolvers-outside", _COLD_START),
     may_fail=(
         "nodes-resolve-public-names",
         "pods-resolve-by-primary",
@@ -70,6 +70,6 @@ UNSEAL_KEY_ONLY_IN_VAULT = Fault(
     says="Vault's unseal key is no longer in its Secret: only the running servers have it",
     cause="unseal-key-missing",
     object="Pod {services.vault.namespace}/*",
-    must_fail=(_COLD, _WITHOUT_INTERNET),
+    must_fail=(_COLD_START, _WITHOUT_INTERNET),
     may_fail=("secrets/vault_resilience", "vault-restore", "nodes/high_availability", "bootstrap/*"),
 )

@@ -13,12 +13,12 @@ from clusterspec.probes.gitops import flux, flux_troubles
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
-_MAP = """
+_CONFIG_MAP = """
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: clusterspec-%s, namespace: "{gitops.namespace}"}
 """
-_CLAIM = """
+_PVC = """
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: clusterspec-pruned, namespace: "{gitops.namespace}"}
@@ -28,7 +28,7 @@ spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 1Mi}}
 """
-_USER = """
+_VOLUME_AND_POD = """
 apiVersion: v1
 kind: PersistentVolume
 metadata: {name: clusterspec-pruned}
@@ -48,50 +48,54 @@ spec:
 """
 
 
-def _applied(name: str, objects: int) -> Gate[Target]:
+def _detect_applied_objects(name: str, object_count: int) -> Gate[Target]:
     return Gate(
         lambda target: [
-            len(one.objects)
-            for one in flux.kustomizations(reach.api(target))
-            if one.name == name and one.ready
+            len(kustomization.objects)
+            for kustomization in flux.kustomizations(reach.api(target))
+            if kustomization.name == name and kustomization.ready
         ],
-        f"the Kustomization {name} has applied {objects} objects",
-        lambda found: found == [objects],
+        f"the Kustomization {name} has applied {object_count} objects",
+        lambda counts: counts == [object_count],
     )
 
 
-def _replaced(name: str, kept: Mapping[str, str], lost: Mapping[str, str], objects: int) -> Together:
+def _rewrite_history(
+    name: str, kept_files: Mapping[str, str], removed_files: Mapping[str, str], object_count: int
+) -> Together:
     """Push a branch, wait until Flux has applied its objects, then force-push it without the removed files."""
-    again = BranchPushed(name, kept, after=_applied(name, objects))
-    return Together((BranchPushed(name, {**kept, **lost}), *followed(name), again))
+    force_push = BranchPushed(name, kept_files, after=_detect_applied_objects(name, object_count))
+    return Together((BranchPushed(name, {**kept_files, **removed_files}), *followed(name), force_push))
 
 
 HISTORY_REWRITTEN = Fault(
     slug="history_rewritten",
-    kind=_replaced("clusterspec-rewritten", {"kept.yaml": _MAP % "kept"}, {"lost.yaml": _MAP % "lost"}, 2),
+    kind=_rewrite_history(
+        "clusterspec-rewritten", {"kept.yaml": _CONFIG_MAP % "kept"}, {"lost.yaml": _CONFIG_MAP % "lost"}, 2
+    ),
     says="a force push has removed a commit that Flux had applied",
     cause="git-history-rewritten",
     object="Branch clusterspec-rewritten",
     must_fail=("history-kept",),
     may_fail=("bootstrap/second_run",),
-    shows=_applied("clusterspec-rewritten", 1),
+    shows=_detect_applied_objects("clusterspec-rewritten", 1),
 )
 CLAIM_PRUNED = Fault(
     slug="claim_pruned",
-    kind=_replaced("clusterspec-pruned", {"user.yaml": _USER}, {"claim.yaml": _CLAIM}, 3),
+    kind=_rewrite_history("clusterspec-pruned", {"user.yaml": _VOLUME_AND_POD}, {"claim.yaml": _PVC}, 3),
     says="Flux has pruned a PersistentVolumeClaim that a pod uses",
     cause="pruned-in-use",
     object="PersistentVolumeClaim {gitops.namespace}/clusterspec-pruned",
     must_fail=("no-object-beside-git",),
     may_fail=("claims-not-deleted", "history-kept", "bootstrap/second_run"),
-    shows=_applied("clusterspec-pruned", 2),
+    shows=_detect_applied_objects("clusterspec-pruned", 2),
 )
 VARIABLE_UNSET = Fault(
     slug="variable_unset",
     kind=Together(
         (
             BranchPushed(
-                "clusterspec-unset", {"script.yaml": _MAP % "script" + "data: {run: 'echo ${HOME}'}"}
+                "clusterspec-unset", {"script.yaml": _CONFIG_MAP % "script" + "data: {run: 'echo ${HOME}'}"}
             ),
             *followed("clusterspec-unset", postBuild={"substitute": {"another": "one"}}),
         )

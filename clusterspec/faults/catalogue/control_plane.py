@@ -10,7 +10,7 @@ from clusterspec.faults.kinds.together import Together
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 
 _RBAC = "/apis/rbac.authorization.k8s.io/v1"
-_ENDING = certificates.made(["front-proxy-ca"], by="front-proxy-ca", days=3)[0].decode()
+_EXPIRING_CA = certificates.made(["front-proxy-ca"], by="front-proxy-ca", days=3)[0].decode()
 _SERVICES = "node-services-run"
 _NEEDS_THE_API = (
     "decisions/*",
@@ -277,7 +277,7 @@ FRONT_PROXY_AUTHORITY_ENDING = Fault(
     # The API servers preserve extra CAs in this ConfigMap alongside their own.
     kind=kubernetes.ObjectChanged(
         kubernetes.beside("coredns", "v1 configmaps/extension-apiserver-authentication"),
-        {"data": {"requestheader-client-ca-file": TextReplaced(((r"\Z", _ENDING),))}},
+        {"data": {"requestheader-client-ca-file": TextReplaced(((r"\Z", _EXPIRING_CA),))}},
     ),
     says="a front-proxy CA that the API servers publish expires in three days",
     cause="cluster-certificate-ending",

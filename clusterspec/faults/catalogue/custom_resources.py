@@ -7,8 +7,8 @@ from clusterspec.faults.kinds.kubernetes import ObjectAdded
 from clusterspec.faults.kinds.together import Together
 
 _GROUP, _VERSION = "infra.contrib.fluxcd.io", "v1alpha2"
-_ANYTHING = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-_DEFINITION = {
+_OPEN_SCHEMA = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+_CRD = {
     "apiVersion": "apiextensions.k8s.io/v1",
     "kind": "CustomResourceDefinition",
     "metadata": {"name": f"terraforms.{_GROUP}"},
@@ -16,23 +16,28 @@ _DEFINITION = {
         "group": _GROUP,
         "scope": "Namespaced",
         "names": {"kind": "Terraform", "plural": "terraforms"},
-        "versions": [{"name": _VERSION, "served": True, "storage": True, "schema": _ANYTHING}],
+        "versions": [{"name": _VERSION, "served": True, "storage": True, "schema": _OPEN_SCHEMA}],
     },
 }
-_FAILED = {"type": "Ready", "status": "False", "reason": "TFExecPlanFailed", "message": "403 Forbidden"}
+_FAILED_CONDITION = {
+    "type": "Ready",
+    "status": "False",
+    "reason": "TFExecPlanFailed",
+    "message": "403 Forbidden",
+}
 
 TERRAFORM_FAILED = Fault(
     slug="terraform_failed",
     kind=Together(
         (
-            ObjectAdded("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", _DEFINITION),
+            ObjectAdded("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", _CRD),
             ObjectAdded(
                 f"/apis/{_GROUP}/{_VERSION}/namespaces/{{gitops.namespace}}/terraforms",
                 {
                     "apiVersion": f"{_GROUP}/{_VERSION}",
                     "kind": "Terraform",
                     "metadata": {"name": "refused"},
-                    "status": {"conditions": [_FAILED]},
+                    "status": {"conditions": [_FAILED_CONDITION]},
                 },
                 new_kind=True,
             ),

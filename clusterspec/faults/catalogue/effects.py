@@ -22,12 +22,12 @@ from clusterspec.provisioning.target import Target
 
 _APPS, _CORE = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
 _ALERTMANAGER = Ref("Alertmanager", "", "")
-_AGAIN = "bootstrap/second_run"
+_SECOND_RUN = "bootstrap/second_run"
 _WHOLE_DAY = "{ times: [{ start_time: '00:00', end_time: '24:00' }] }"
 _EVERY_SECOND = "group_interval: 1s, repeat_interval: 1s"
 
 
-def _configured(program: str, *changes: tuple[str, str]) -> Reconfigured:
+def _edit_config(program: str, *changes: tuple[str, str]) -> Reconfigured:
     return Reconfigured(
         f"{_CORE}/{{of metrics}}/configmaps/{program}",
         {"data": {f"{program}.yaml": TextReplaced(changes)}},
@@ -35,38 +35,38 @@ def _configured(program: str, *changes: tuple[str, str]) -> Reconfigured:
     )
 
 
-def _relabelled(job: str, steps: str) -> Reconfigured:
-    return _configured(
-        "prometheus", (rf"^( *)- job_name: {job}$", rf"\g<0>\n\1  metric_relabel_configs: {steps}")
+def _add_relabel_rules(job: str, relabel_rules: str) -> Reconfigured:
+    return _edit_config(
+        "prometheus", (rf"^( *)- job_name: {job}$", rf"\g<0>\n\1  metric_relabel_configs: {relabel_rules}")
     )
 
 
-def _first_route(route: str) -> tuple[str, str]:
+def _prepend_route(route: str) -> tuple[str, str]:
     return r"^  routes:$", rf"\g<0>\n    - {route}"
 
 
-def _no_past() -> Past:
+def _make_empty_history() -> Past:
     return Past(lambda update: update({}))
 
 
-def _unsent(target: Target) -> Iterator[Finding]:
+def _find_unsent_alerts(target: Target) -> Iterator[Finding]:
     return dispatch.unsent(monitoring.prometheus(target), monitoring.alertmanager(target), time.time())
 
 
-def _lacking_on_nodes(target: Target) -> Iterator[Finding]:
+def _find_missing_node_series(target: Target) -> Iterator[Finding]:
     nodes = {node.name: str(node.address) for node in target.inventory.nodes}
     return series.lacking_on_nodes(monitoring.prometheus(target), nodes, ["node-exporter"])
 
 
-def _lines(target: Target) -> Iterator[Finding]:
-    table = Planned.of(target.inventory).logs
-    store = logs.store(table.kind, Backend(reach.api(target), table.service, table.port)())
-    return flows.of_lines(store, table.namespace_label, _no_past(), (), time.time())
+def _check_log_rates(target: Target) -> Iterator[Finding]:
+    settings = Planned.of(target.inventory).logs
+    store = logs.store(settings.kind, Backend(reach.api(target), settings.service, settings.port)())
+    return flows.of_lines(store, settings.namespace_label, _make_empty_history(), (), time.time())
 
 
 NODE_METRICS_DROPPED = Fault(
     slug="node_metrics_dropped",
-    kind=_relabelled(
+    kind=_add_relabel_rules(
         "node-exporter",
         "[{ action: keep, source_labels: [__name__], regex: node_cpu.* },"
         " { action: keep, source_labels: [__name__], regex: node_memory.* }]",
@@ -75,37 +75,39 @@ NODE_METRICS_DROPPED = Fault(
     cause="SeriesDropped",
     object="ScrapeJob node-exporter",
     must_fail=("node-series-stored",),
-    may_fail=(_AGAIN, "series-steady"),
-    shows=found("SeriesDropped", _lacking_on_nodes),
+    may_fail=(_SECOND_RUN, "series-steady"),
+    shows=found("SeriesDropped", _find_missing_node_series),
     watched=False,
 )
 ALERT_METRIC_DROPPED = Fault(
     slug="alert_metric_dropped",
-    kind=_relabelled("alertmanager", "[{ action: drop, source_labels: [__name__], regex: .*_config_.* }]"),
+    kind=_add_relabel_rules(
+        "alertmanager", "[{ action: drop, source_labels: [__name__], regex: .*_config_.* }]"
+    ),
     says="a relabelling rule drops the metric that a critical alert reads",
     cause="SeriesDropped",
     object="ScrapeJob alertmanager",
     must_fail=("rules-have-series",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     shows=found("SeriesDropped", lambda target: series.unreadable(monitoring.prometheus(target))),
     watched=False,
 )
 SCRAPE_JOB_REMOVED = Fault(
     slug="scrape_job_removed",
-    kind=_configured("prometheus", (r"^ *- job_name: logs\n(?:    .*\n)+", ""), (r"\*few$", "[]")),
+    kind=_edit_config("prometheus", (r"^ *- job_name: logs\n(?:    .*\n)+", ""), (r"\*few$", "[]")),
     says="the log store's scrape job is removed, which leaves no down target or idle job to notice",
     cause="FlowStopped",
     object="Pod {of logs}/*",
     must_fail=("series-steady",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     shows=monitoring.fires("TargetsAbsent"),
     watched=False,
 )
 CRITICAL_ALERTS_MUTED = Fault(
     slug="critical_alerts_muted",
-    kind=_configured(
+    kind=_edit_config(
         "alertmanager",
-        _first_route("{ matchers: [severity=critical], mute_time_intervals: [night] }"),
+        _prepend_route("{ matchers: [severity=critical], mute_time_intervals: [night] }"),
         (
             r"^receivers:$",
             rf"time_intervals: [{{ name: night, time_intervals: [{_WHOLE_DAY}] }}]\n\g<0>",
@@ -115,13 +117,13 @@ CRITICAL_ALERTS_MUTED = Fault(
     cause="Muted",
     object="Receiver owner",
     must_fail=("alerts-routed",),
-    may_fail=(_AGAIN,),
-    shows=found("Muted", _unsent),
+    may_fail=(_SECOND_RUN,),
+    shows=found("Muted", _find_unsent_alerts),
     watched=False,
 )
 CRITICAL_ALERTS_DROPPED = Fault(
     slug="critical_alerts_dropped",
-    kind=_configured(
+    kind=_edit_config(
         "prometheus",
         (
             r"^alerting:$",
@@ -132,13 +134,13 @@ CRITICAL_ALERTS_DROPPED = Fault(
     cause="AlertDropped",
     object="Service {metrics.service}",
     must_fail=("alerts-routed",),
-    may_fail=(_AGAIN,),
-    shows=found("AlertDropped", _unsent),
+    may_fail=(_SECOND_RUN,),
+    shows=found("AlertDropped", _find_unsent_alerts),
     watched=False,
 )
 WARNINGS_INHIBITED = Fault(
     slug="warnings_inhibited",
-    kind=_configured(
+    kind=_edit_config(
         "alertmanager",
         (
             r"^receivers:$",
@@ -149,7 +151,7 @@ WARNINGS_INHIBITED = Fault(
     cause="Inhibited",
     object="Alert {alerts.watchdog}",
     must_fail=("warnings-sent",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     shows=found(
         "Inhibited",
         lambda target: dispatch.never_sent(
@@ -160,7 +162,7 @@ WARNINGS_INHIBITED = Fault(
 )
 OWNER_RECEIVER_MOVED = Fault(
     slug="owner_receiver_moved",
-    kind=_configured(
+    kind=_edit_config(
         "alertmanager",
         (r'(- name: owner\n.*url: "?https?://[^/]+)/', r"\1/moved/"),
         ("repeat_interval: 1m", "repeat_interval: 1s"),
@@ -169,7 +171,7 @@ OWNER_RECEIVER_MOVED = Fault(
     cause="NotDelivered",
     object="Service {alerts.service}",
     must_fail=("notifications-delivered",),
-    may_fail=(_AGAIN, "notifications-steady"),
+    may_fail=(_SECOND_RUN, "notifications-steady"),
     shows=found(
         "NotDelivered",
         lambda target: notifications.failing(monitoring.prometheus(target), _ALERTMANAGER, time.time()),
@@ -178,12 +180,12 @@ OWNER_RECEIVER_MOVED = Fault(
 )
 NOTIFICATIONS_REPEATED = Fault(
     slug="notifications_repeated",
-    kind=_configured(
+    kind=_edit_config(
         "alertmanager",
         # Each route creates its own alert group. The notifications must outnumber the retries from any earlier
         # receiver outage.
         *(
-            _first_route(
+            _prepend_route(
                 f"{{ matchers: [alertname=Watchdog, copy!={number}], continue: true, {_EVERY_SECOND} }}"
             )
             for number in range(30)
@@ -193,16 +195,16 @@ NOTIFICATIONS_REPEATED = Fault(
     cause="FlowRunsAway",
     object="Service {alerts.service}",
     must_fail=("notifications-steady",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     shows=found(
         "FlowRunsAway",
         lambda target: flows.of_notifications(
-            monitoring.prometheus(target), _ALERTMANAGER, _no_past(), time.time()
+            monitoring.prometheus(target), _ALERTMANAGER, _make_empty_history(), time.time()
         ),
     ),
     watched=False,
 )
-_FLOODS = {
+_NOISY_CONTAINER = {
     "name": "floods",
     "command": ["/bin/sh", "-c", "trap exit TERM; while :; do seq 1 1000; sleep 1; done"],
 }
@@ -212,7 +214,7 @@ LOG_FLOODED = Fault(
         (
             ObjectAdded(_CORE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "talkative"}}),
             ObjectAdded(
-                f"{_APPS}/talkative/deployments", kubernetes.unstarted("floods", _FLOODS, replicas=1)
+                f"{_APPS}/talkative/deployments", kubernetes.unstarted("floods", _NOISY_CONTAINER, replicas=1)
             ),
         )
     ),
@@ -220,7 +222,7 @@ LOG_FLOODED = Fault(
     cause="FlowRunsAway",
     object="Namespace talkative",
     must_fail=("lines-steady",),
-    may_fail=(_AGAIN, "gitops/ownership", "logs-have-room"),
-    shows=found("FlowRunsAway", _lines),
+    may_fail=(_SECOND_RUN, "gitops/ownership", "logs-have-room"),
+    shows=found("FlowRunsAway", _check_log_rates),
     watched=False,
 )

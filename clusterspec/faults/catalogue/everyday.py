@@ -13,7 +13,7 @@ from clusterspec.faults.kinds.products import VaultPolicyExtended
 from clusterspec.faults.kinds.together import Together
 from clusterspec.faults.kinds.zones import ZoneChanged
 
-_AGAIN = "bootstrap/second_run"
+_SECOND_RUN = "bootstrap/second_run"
 _REFUSES_HASH = "--entrypoints.websecure.http.encodedcharacters.allowencodedhash=false"
 _NGINX = "nginx.ingress.kubernetes.io"
 
@@ -28,7 +28,7 @@ ENCODED_HASH_REFUSED = Fault(
     cause="RequestRefused",
     object="Application *",
     must_fail=("room-message-and-file", "repository-served"),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
 )
 CHAT_UPLOADS_LIMITED = Fault(
     slug="chat_uploads_limited",
@@ -44,7 +44,7 @@ CHAT_UPLOADS_LIMITED = Fault(
     cause="RequestRefused",
     object="Application matrix",
     must_fail=("room-message-and-file",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
 )
 SECRETS_OPEN_TO_USERS = Fault(
     slug="secrets_open_to_users",

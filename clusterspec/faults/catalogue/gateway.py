@@ -30,58 +30,58 @@ _FORMER_ADDRESS = "2001:db8:113::99"
 _SIGN_IN = ("identity/any_provider", "identity/any_account")
 
 
-def _path(version: str, plural: str, namespace: str, name: str = "") -> str:
+def _build_api_path(version: str, plural: str, namespace: str, name: str = "") -> str:
     root = f"/apis/{version}" if "/" in version else f"/api/{version}"
     return f"{root}/namespaces/{namespace}/{plural}/{name}".removesuffix("/")
 
 
 def _route(namespace: str, name: str, **spec: object) -> ObjectChanged:
-    return ObjectChanged(_path(_GATEWAY_API, "httproutes", namespace, name), {"spec": spec})
+    return ObjectChanged(_build_api_path(_GATEWAY_API, "httproutes", namespace, name), {"spec": spec})
 
 
-def _added(version: str, kind: str, namespace: str, name: str, **spec: object) -> ObjectAdded:
+def _add_object(version: str, kind: str, namespace: str, name: str, **spec: object) -> ObjectAdded:
     manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": spec}
-    return ObjectAdded(_path(version, f"{kind.lower()}s", namespace), manifest)
+    return ObjectAdded(_build_api_path(version, f"{kind.lower()}s", namespace), manifest)
 
 
-def _published(name: str, host: str) -> ObjectAdded:
+def _add_public_route(name: str, host: str) -> ObjectAdded:
     """Return a fault kind that adds an HTTPRoute from the public Gateway to the home page."""
     listener = {"name": "public", "namespace": "edge", "sectionName": "https"}
     rule = {"backendRefs": [{"name": "homepage", "port": 80}]}
-    return _added(
+    return _add_object(
         _GATEWAY_API, "HTTPRoute", "home", name, parentRefs=[listener], hostnames=[host], rules=[rule]
     )
 
 
-def _middleware(name: str) -> Mapping[str, Any]:
+def _build_middleware_filter(name: str) -> Mapping[str, Any]:
     reference = {"group": "traefik.io", "kind": "Middleware", "name": name}
     return {"type": "ExtensionRef", "extensionRef": reference}
 
 
-def _arguments(namespace: str, name: str, arguments: Also | TextReplaced) -> ObjectChanged:
+def _change_arguments(namespace: str, name: str, arguments: Also | TextReplaced) -> ObjectChanged:
     patch = {"spec": {"template": {"spec": {"containers": {EACH: {"args": arguments}}}}}}
-    return ObjectChanged(_path("apps/v1", "deployments", namespace, name), patch, settles=True)
+    return ObjectChanged(_build_api_path("apps/v1", "deployments", namespace, name), patch, settles=True)
 
 
-def _configured(program: str, workload: str, *changes: tuple[str, str]) -> monitoring.Reconfigured:
+def _edit_config(program: str, workload: str, *changes: tuple[str, str]) -> monitoring.Reconfigured:
     return monitoring.Reconfigured(
-        _path("v1", "configmaps", "observability", program),
+        _build_api_path("v1", "configmaps", "observability", program),
         {"data": {f"{program}.yaml": TextReplaced(changes)}},
-        rolls=_path("apps/v1", "deployments", "observability", workload),
+        rolls=_build_api_path("apps/v1", "deployments", "observability", workload),
     )
 
 
-def _no_longer(status: HTTPStatus, site: str, path: str = "/") -> Gate[Target]:
+def _detect_status_change(status: HTTPStatus, site: str, path: str = "/") -> Gate[Target]:
     """Return a gate that opens when a website stops returning its usual status to the workstation."""
     url = f"https://{site}.{_DOMAIN}{path}"
     return Gate(
         lambda target: http.get(target.vantages["workstation"], url, verify=False, timeout=5.0),
         f"{url} does not return HTTP {status.value}",
-        lambda answer: not isinstance(answer, http.Response) or answer.status != status,
+        lambda response: not isinstance(response, http.Response) or response.status != status,
     )
 
 
-def _resolves_to(name: str, address: str) -> Gate[Target]:
+def _detect_aaaa_record(name: str, address: str) -> Gate[Target]:
     return Gate(
         lambda target: dns.query(target.vantages["workstation"], _RESOLVER, name, "AAAA"),
         f"{name} has the address {address}",
@@ -91,7 +91,7 @@ def _resolves_to(name: str, address: str) -> Gate[Target]:
 
 ROUTE_WITHOUT_RECORD = Fault(
     slug="route_without_record",
-    kind=_published("blog", f"blog.{_DOMAIN}"),
+    kind=_add_public_route("blog", f"blog.{_DOMAIN}"),
     says="a new route's hostname has no record at the DNS provider",
     cause="NameNotResolved",
     object=f"Name blog.{_DOMAIN}",
@@ -106,7 +106,7 @@ IPV6_RECORD_OUTDATED = Fault(
     object=f"Address {_FORMER_ADDRESS}",
     must_fail=("hosts-answer",),
     may_fail=_SIGN_IN,
-    shows=_resolves_to(f"public.{_DOMAIN}", _FORMER_ADDRESS),
+    shows=_detect_aaaa_record(f"public.{_DOMAIN}", _FORMER_ADDRESS),
     variant="gateway",
 )
 ROUTE_TO_ABSENT_LISTENER = Fault(
@@ -116,13 +116,13 @@ ROUTE_TO_ABSENT_LISTENER = Fault(
     cause="NoMatchingParent",
     object="HTTPRoute home/homepage",
     must_fail=("hosts-answer",),
-    shows=_no_longer(HTTPStatus.OK, "www"),
+    shows=_detect_status_change(HTTPStatus.OK, "www"),
     variant="gateway",
 )
 LISTENER_CERTIFICATE_MISSING = Fault(
     slug="listener_certificate_missing",
     kind=ObjectChanged(
-        _path(_GATEWAY_API, "gateways", "edge", "internal"),
+        _build_api_path(_GATEWAY_API, "gateways", "edge", "internal"),
         {
             "spec": {
                 "listeners": Also(
@@ -144,7 +144,7 @@ LISTENER_CERTIFICATE_MISSING = Fault(
     cause="NotFound",
     object="Secret edge/orchard-tls",
     must_fail=("hosts-answer",),
-    shows=_no_longer(HTTPStatus.OK, "metrics", "/-/healthy"),
+    shows=_detect_status_change(HTTPStatus.OK, "metrics", "/-/healthy"),
     variant="gateway",
 )
 HOST_BELOW_WILDCARD = Fault(
@@ -152,14 +152,14 @@ HOST_BELOW_WILDCARD = Fault(
     kind=Together(
         (
             RecordChanged(_DOMAIN, "wiki.family", "CNAME", f"public.{_DOMAIN}."),
-            _published("wiki", f"wiki.family.{_DOMAIN}"),
+            _add_public_route("wiki", f"wiki.family.{_DOMAIN}"),
         )
     ),
     says="a hostname is two labels below the wildcard, so it matches the listener but not the certificate",
     cause="ServedCertificateInvalid",
     object=f"Host wiki.family.{_DOMAIN}",
     must_fail=("hosts-have-certificates",),
-    shows=_resolves_to(f"wiki.family.{_DOMAIN}", layout.PUBLIC_IPV6),
+    shows=_detect_aaaa_record(f"wiki.family.{_DOMAIN}", layout.PUBLIC_IPV6),
     variant="gateway",
 )
 ROUTE_TO_ABSENT_PORT = Fault(
@@ -170,24 +170,24 @@ ROUTE_TO_ABSENT_PORT = Fault(
     object="HTTPRoute members/photos",
     must_fail=("hosts-answer",),
     may_fail=_SIGN_IN,
-    shows=_no_longer(HTTPStatus.FOUND, "photos"),
+    shows=_detect_status_change(HTTPStatus.FOUND, "photos"),
     variant="gateway",
 )
 PASSTHROUGH_TO_CLOSED_PORT = Fault(
     slug="passthrough_to_closed_port",
     kind=ObjectChanged(
-        _path("v1", "services", "home", "nas"), {"spec": {"ports": {EACH: {"targetPort": 8443}}}}
+        _build_api_path("v1", "services", "home", "nas"), {"spec": {"ports": {EACH: {"targetPort": 8443}}}}
     ),
     says="the Service behind a TLSRoute has a target port at which its pod does not listen",
     cause="TargetPortNotFound",
     object="Service home/nas",
     must_fail=("hosts-answer",),
-    shows=_no_longer(HTTPStatus.OK, "nas"),
+    shows=_detect_status_change(HTTPStatus.OK, "nas"),
     variant="gateway",
 )
 GATEWAY_REFUSES_HASH = Fault(
     slug="gateway_refuses_hash",
-    kind=_arguments(
+    kind=_change_arguments(
         "edge",
         "traefik-public",
         Also(("--entrypoints.websecure.http.encodedcharacters.allowencodedhash=false",)),
@@ -196,15 +196,17 @@ GATEWAY_REFUSES_HASH = Fault(
     cause="EncodedPathRefused",
     object="Deployment edge/traefik-public",
     must_fail=("proxy-passes-encoded-paths",),
-    shows=_no_longer(HTTPStatus.OK, "www", "/%23"),
+    shows=_detect_status_change(HTTPStatus.OK, "www", "/%23"),
     variant="gateway",
 )
 MIDDLEWARE_LIMITS_UPLOADS = Fault(
     slug="middleware_limits_uploads",
     kind=Together(
         (
-            _added(_TRAEFIK, "Middleware", "home", "buffered", buffering={"maxRequestBodyBytes": 1_000_000}),
-            _route("home", "homepage", rules={EACH: {"filters": [_middleware("buffered")]}}),
+            _add_object(
+                _TRAEFIK, "Middleware", "home", "buffered", buffering={"maxRequestBodyBytes": 1_000_000}
+            ),
+            _route("home", "homepage", rules={EACH: {"filters": [_build_middleware_filter("buffered")]}}),
         )
     ),
     says="a Middleware of a route limits requests to 1 MB",
@@ -219,7 +221,7 @@ RULE_WITHOUT_LOGIN = Fault(
         "members",
         "notes",
         rules=[
-            {"filters": [_middleware("login")], "backendRefs": [{"name": "notes", "port": 80}]},
+            {"filters": [_build_middleware_filter("login")], "backendRefs": [{"name": "notes", "port": 80}]},
             {"matches": [{"path": {"value": "/api"}}], "backendRefs": [{"name": "notes", "port": 80}]},
         ],
     ),
@@ -227,23 +229,25 @@ RULE_WITHOUT_LOGIN = Fault(
     cause="PathWithoutLogin",
     object="HTTPRoute members/notes",
     must_fail=("protected-paths-ask-for-login",),
-    shows=_no_longer(HTTPStatus.FOUND, "notes", "/api"),
+    shows=_detect_status_change(HTTPStatus.FOUND, "notes", "/api"),
     variant="gateway",
 )
 LOGIN_PROXY_SKIPS_ALL = Fault(
     slug="login_proxy_skips_all",
-    kind=_arguments("members", "doorman", Also(("--skip-auth-route=/",))),
+    kind=_change_arguments("members", "doorman", Also(("--skip-auth-route=/",))),
     says="oauth2-proxy exempts paths by a pattern that matches all of them",
     cause="LoginNotAsked",
     object="Middleware members/login",
     must_fail=("protected-paths-ask-for-login",),
     may_fail=_SIGN_IN,
-    shows=_no_longer(HTTPStatus.FOUND, "notes"),
+    shows=_detect_status_change(HTTPStatus.FOUND, "notes"),
     variant="gateway",
 )
 INTERNAL_GATEWAY_SERVED_PUBLICLY = Fault(
     slug="internal_gateway_served_publicly",
-    kind=_arguments("edge", "traefik-public", TextReplaced((("labelselector=.*", "labelselector=reach"),))),
+    kind=_change_arguments(
+        "edge", "traefik-public", TextReplaced((("labelselector=.*", "labelselector=reach"),))
+    ),
     says="the public proxy also serves the internal GatewayClass",
     cause="InternalHostPublic",
     object="HTTPRoute observability/prometheus",
@@ -252,18 +256,22 @@ INTERNAL_GATEWAY_SERVED_PUBLICLY = Fault(
 )
 LOGIN_PROXY_SCALED_DOWN = Fault(
     slug="login_proxy_scaled_down",
-    kind=ObjectChanged(_path("apps/v1", "deployments", "members", "doorman"), {"spec": {"replicas": 0}}),
+    kind=ObjectChanged(
+        _build_api_path("apps/v1", "deployments", "members", "doorman"), {"spec": {"replicas": 0}}
+    ),
     says="the oauth2-proxy behind a forward-auth Middleware has no pods",
     cause="ScaledToZero",
     object="Deployment members/doorman",
     must_fail=("hosts-answer",),
     may_fail=_SIGN_IN,
-    shows=_no_longer(HTTPStatus.FOUND, "notes"),
+    shows=_detect_status_change(HTTPStatus.FOUND, "notes"),
     variant="gateway",
 )
 CALLBACK_NOT_REGISTERED = Fault(
     slug="callback_not_registered",
-    kind=_arguments("members", "photos-proxy", TextReplaced(((r"https://photos\.", "https://pictures."),))),
+    kind=_change_arguments(
+        "members", "photos-proxy", TextReplaced(((r"https://photos\.", "https://pictures."),))
+    ),
     says="oauth2-proxy uses a redirect URI that is not registered with the identity provider",
     cause="LoginRejected",
     object="Client photos",
@@ -273,7 +281,7 @@ CALLBACK_NOT_REGISTERED = Fault(
 )
 LOGIN_PROXY_SECRET_WRONG = Fault(
     slug="login_proxy_secret_wrong",
-    kind=_arguments("members", "photos-proxy", Also(("--client-secret=outdated",))),
+    kind=_change_arguments("members", "photos-proxy", Also(("--client-secret=outdated",))),
     says="oauth2-proxy's client secret does not match the identity provider's",
     cause="LoginRefused",
     object=f"Application photos.{_DOMAIN}",
@@ -282,7 +290,7 @@ LOGIN_PROXY_SECRET_WRONG = Fault(
 )
 MACHINE_METRICS_DROPPED = Fault(
     slug="machine_metrics_dropped",
-    kind=_configured(
+    kind=_edit_config(
         *("prometheus", "prometheus-server"),
         (
             r"^( *)- job_name: machines$",
@@ -298,7 +306,7 @@ MACHINE_METRICS_DROPPED = Fault(
 )
 PHONE_MUTED_ALL_WEEK = Fault(
     slug="phone_muted_all_week",
-    kind=_configured(
+    kind=_edit_config(
         *("alertmanager", "alertmanager-main"),
         ("receiver: phone", "receiver: phone, mute_time_intervals: [weekend]"),
         (

@@ -13,50 +13,52 @@ from clusterspec.faults.kinds.together import Together
 from clusterspec.probes.gitops import flux_troubles as troubles
 from clusterspec.probes.gitops import git
 
-_SPACE = "namespaces/{gitops.namespace}"
-_SOURCES = f"/apis/source.toolkit.fluxcd.io/v1/{_SPACE}/gitrepositories"
-_KUSTOMIZATIONS = f"/apis/kustomize.toolkit.fluxcd.io/v1/{_SPACE}/kustomizations"
-_LOGIN = f"/api/v1/{_SPACE}/secrets/{{gitops.source}}"
+_NAMESPACE_PATH = "namespaces/{gitops.namespace}"
+_SOURCES = f"/apis/source.toolkit.fluxcd.io/v1/{_NAMESPACE_PATH}/gitrepositories"
+_KUSTOMIZATIONS = f"/apis/kustomize.toolkit.fluxcd.io/v1/{_NAMESPACE_PATH}/kustomizations"
+_DEPLOY_KEY_SECRET = f"/api/v1/{_NAMESPACE_PATH}/secrets/{{gitops.source}}"
 _READY = "flux-ready[{}]".format
 _SOURCES_READY, _APPLIED, _LATEST = _READY("source"), _READY("Kustomization"), "latest-commit-applied"
-_OWN = ("gitops/commits", "gitops/mistakes")
+_TEST_COMMIT_FEATURES = ("gitops/commits", "gitops/mistakes")
 """Features whose scenarios have Flux apply test manifests."""
-_ORDER = "bootstrap/second_run"
+_SECOND_RUN = "bootstrap/second_run"
 
 
-def _source(name: str, **spec: Any) -> ObjectAdded:
-    about = {"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository"}
-    return ObjectAdded(_SOURCES, {**about, "metadata": {"name": name}, "spec": {"interval": "1h", **spec}})
+def _add_source(name: str, **spec: Any) -> ObjectAdded:
+    type_meta = {"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository"}
+    return ObjectAdded(
+        _SOURCES, {**type_meta, "metadata": {"name": name}, "spec": {"interval": "1h", **spec}}
+    )
 
 
-def _of_branch(branch: str, **spec: Any) -> ObjectAdded:
+def _add_branch_source(branch: str, **spec: Any) -> ObjectAdded:
     """Add a GitRepository that tracks a branch of the platform's repository and is named after the branch."""
-    where = {"url": "{git url}", "ref": {"branch": branch}, "secretRef": {"name": "{gitops.source}"}}
-    return _source(branch, **where, **spec)
+    source_spec = {"url": "{git url}", "ref": {"branch": branch}, "secretRef": {"name": "{gitops.source}"}}
+    return _add_source(branch, **source_spec, **spec)
 
 
-def _kustomization(name: str, source: str = "{gitops.source}", **spec: Any) -> ObjectAdded:
+def _add_kustomization(name: str, source: str = "{gitops.source}", **spec: Any) -> ObjectAdded:
     """Add a Kustomization. The default path does not exist, so nothing is applied."""
-    given = {"path": f"./clusterspec/{name}", "prune": False, "interval": "1h", "retryInterval": "10s"}
+    defaults = {"path": f"./clusterspec/{name}", "prune": False, "interval": "1h", "retryInterval": "10s"}
     return ObjectAdded(
         _KUSTOMIZATIONS,
         {
             "apiVersion": "kustomize.toolkit.fluxcd.io/v1",
             "kind": "Kustomization",
             "metadata": {"name": name},
-            "spec": {**given, "sourceRef": {"kind": "GitRepository", "name": source}, **spec},
+            "spec": {**defaults, "sourceRef": {"kind": "GitRepository", "name": source}, **spec},
         },
     )
 
 
-def _release(name: str, then: dict[str, Any]) -> ObjectAdded:
+def _add_release(name: str, then: dict[str, Any]) -> ObjectAdded:
     """Add a HelmRelease that installs only a ServiceAccount, then patch it.
 
     An existing release is not used, because its Helm history could not be restored.
     """
     chart = {"chart": "sealed-secrets", "sourceRef": {"kind": "HelmRepository", "name": "sealed-secrets"}}
     return ObjectAdded(
-        f"/apis/helm.toolkit.fluxcd.io/v2/{_SPACE}/helmreleases",
+        f"/apis/helm.toolkit.fluxcd.io/v2/{_NAMESPACE_PATH}/helmreleases",
         {
             "apiVersion": "helm.toolkit.fluxcd.io/v2",
             "kind": "HelmRelease",
@@ -75,17 +77,17 @@ def _release(name: str, then: dict[str, Any]) -> ObjectAdded:
 
 def followed(branch: str, **spec: Any) -> tuple[ObjectAdded, ObjectAdded]:
     """Add a GitRepository and a Kustomization, both named after a branch, that apply its commits promptly."""
-    how = {"prune": True, "wait": True, "deletionPolicy": "WaitForTermination", **spec}
-    return _of_branch(branch, interval="5s"), _kustomization(branch, branch, path="./", **how)
+    options = {"prune": True, "wait": True, "deletionPolicy": "WaitForTermination", **spec}
+    return _add_branch_source(branch, interval="5s"), _add_kustomization(branch, branch, path="./", **options)
 
 
-def _without_pod(name: str) -> ObjectChanged:
-    return ObjectChanged(f"/apis/apps/v1/{_SPACE}/deployments/{name}", {"spec": {"replicas": 0}})
+def _scale_to_zero(name: str) -> ObjectChanged:
+    return ObjectChanged(f"/apis/apps/v1/{_NAMESPACE_PATH}/deployments/{name}", {"spec": {"replicas": 0}})
 
 
 GIT_SERVER_UNKNOWN = Fault(
     slug="git_server_unknown",
-    kind=_source("of-nowhere", url="https://git.invalid/nothing"),
+    kind=_add_source("of-nowhere", url="https://git.invalid/nothing"),
     says="a GitRepository names a server that does not exist",
     cause="git-server-unreachable",
     object="GitRepository {gitops.namespace}/of-nowhere",
@@ -95,23 +97,23 @@ GIT_SERVER_UNKNOWN = Fault(
 )
 DEPLOY_KEY_REVOKED = Fault(
     slug="deploy_key_revoked",
-    kind=SecretOverwritten(_LOGIN, "identity", git.unknown_key),
+    kind=SecretOverwritten(_DEPLOY_KEY_SECRET, "identity", git.unknown_key),
     says="the Git server rejects Flux's deploy key",
     cause="git-login-refused",
     object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY,),
     # clusterspec may use the same deploy key.
-    may_fail=(_LATEST, _APPLIED, *_OWN, _ORDER),
+    may_fail=(_LATEST, _APPLIED, *_TEST_COMMIT_FEATURES, _SECOND_RUN),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.REFUSED),
 )
 GIT_HOST_KEY_CHANGED = Fault(
     slug="git_host_key_changed",
-    kind=SecretOverwritten(_LOGIN, "known_hosts", git.other_host),
+    kind=SecretOverwritten(_DEPLOY_KEY_SECRET, "known_hosts", git.other_host),
     says="Flux does not know the host key of the Git server",
     cause="git-host-key-changed",
     object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY,),
-    may_fail=(_LATEST, _APPLIED, *_OWN, _ORDER),
+    may_fail=(_LATEST, _APPLIED, *_TEST_COMMIT_FEATURES, _SECOND_RUN),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.HOST_KEY),
 )
 BRANCH_WRONG = Fault(
@@ -121,12 +123,12 @@ BRANCH_WRONG = Fault(
     cause="git-branch-wrong",
     object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY, _LATEST),
-    may_fail=("history-kept", _ORDER),
+    may_fail=("history-kept", _SECOND_RUN),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.NO_BRANCH),
 )
 KUSTOMIZATION_PATH_MISSING = Fault(
     slug="kustomization_path_missing",
-    kind=_kustomization("of-nothing"),
+    kind=_add_kustomization("of-nothing"),
     says="a Kustomization names a path that the repository does not have",
     cause="kustomization-path-missing",
     object="Kustomization {gitops.namespace}/of-nothing",
@@ -136,7 +138,7 @@ KUSTOMIZATION_PATH_MISSING = Fault(
 )
 DEPENDENCY_MISSPELT = Fault(
     slug="dependency_misspelt",
-    kind=_kustomization("misspelt", dependsOn=[{"name": "clusterspec-unknown"}]),
+    kind=_add_kustomization("misspelt", dependsOn=[{"name": "clusterspec-unknown"}]),
     says="a Kustomization depends on one that does not exist",
     cause="dep-name-typo",
     object="Kustomization {gitops.namespace}/clusterspec-unknown",
@@ -148,8 +150,8 @@ DEPENDENCY_ENDLESS = Fault(
     slug="dependency_endless",
     kind=Together(
         (
-            _kustomization("first-of-two", dependsOn=[{"name": "second-of-two"}]),
-            _kustomization("second-of-two", dependsOn=[{"name": "first-of-two"}]),
+            _add_kustomization("first-of-two", dependsOn=[{"name": "second-of-two"}]),
+            _add_kustomization("second-of-two", dependsOn=[{"name": "first-of-two"}]),
         )
     ),
     says="two Kustomizations depend on each other",
@@ -163,8 +165,8 @@ KUSTOMIZATION_SUSPENDED = Fault(
     slug="kustomization_suspended",
     kind=Together(
         (
-            _kustomization("forgotten", suspend=True),
-            _kustomization("after-forgotten", dependsOn=[{"name": "forgotten"}]),
+            _add_kustomization("forgotten", suspend=True),
+            _add_kustomization("after-forgotten", dependsOn=[{"name": "forgotten"}]),
         )
     ),
     says="a Kustomization is suspended, and another one depends on it",
@@ -173,13 +175,13 @@ KUSTOMIZATION_SUSPENDED = Fault(
     must_fail=(_APPLIED, _LATEST),
     shows=symptoms.troubled("Kustomization", "after-forgotten", troubles.DEPENDENCY),
 )
-_HASTY = "clusterspec-hasty"
+_SHORT_TIMEOUT_NAME = "clusterspec-hasty"
 TIMEOUT_TOO_SHORT = Fault(
     slug="timeout_too_short",
     kind=Together(
         (
             BranchPushed(
-                _HASTY,
+                _SHORT_TIMEOUT_NAME,
                 {
                     "deployment.yaml": """
 apiVersion: apps/v1
@@ -200,10 +202,16 @@ spec:
 """
                 },
             ),
-            _of_branch(_HASTY),
+            _add_branch_source(_SHORT_TIMEOUT_NAME),
             # kustomize-controller enforces a minimum timeout of 30 s.
-            _kustomization(
-                _HASTY, _HASTY, path="./", prune=True, wait=True, timeout="30s", retryInterval="1h"
+            _add_kustomization(
+                _SHORT_TIMEOUT_NAME,
+                _SHORT_TIMEOUT_NAME,
+                path="./",
+                prune=True,
+                wait=True,
+                timeout="30s",
+                retryInterval="1h",
             ),
         )
     ),
@@ -211,10 +219,10 @@ spec:
     cause="timeout-race",
     object="Kustomization {gitops.namespace}/clusterspec-hasty",
     must_fail=(_APPLIED,),
-    may_fail=("workloads-have-pods", _ORDER),
+    may_fail=("workloads-have-pods", _SECOND_RUN),
     shows=symptoms.both(
-        symptoms.troubled("Kustomization", _HASTY, troubles.UNHEALTHY),
-        symptoms.pods("Deployment", "{gitops.namespace}", _HASTY, 1),
+        symptoms.troubled("Kustomization", _SHORT_TIMEOUT_NAME, troubles.UNHEALTHY),
+        symptoms.pods("Deployment", "{gitops.namespace}", _SHORT_TIMEOUT_NAME, 1),
     ),
 )
 _SHARED = "clusterspec-shared"
@@ -232,16 +240,16 @@ metadata: {name: clusterspec-shared, namespace: "{gitops.namespace}"}
 """
                 },
             ),
-            _of_branch(_SHARED),
-            _kustomization("owner-one", _SHARED, path="./", prune=True),
-            _kustomization("owner-two", _SHARED, path="./", prune=True),
+            _add_branch_source(_SHARED),
+            _add_kustomization("owner-one", _SHARED, path="./", prune=True),
+            _add_kustomization("owner-two", _SHARED, path="./", prune=True),
         )
     ),
     says="two Kustomizations apply the same ConfigMap",
     cause="duplicate-owner-war",
     object="ConfigMap {gitops.namespace}/clusterspec-shared",
     must_fail=("single-owner",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
     shows=symptoms.shared(f"ConfigMap {{gitops.namespace}}/{_SHARED}"),
 )
 _ENDLESS_JOB = """
@@ -255,7 +263,7 @@ spec:
 """
 RELEASE_PENDING = Fault(
     slug="release_pending",
-    kind=_release("clusterspec-pending", {"spec": {"values": {"extraDeploy": [_ENDLESS_JOB]}}}),
+    kind=_add_release("clusterspec-pending", {"spec": {"values": {"extraDeploy": [_ENDLESS_JOB]}}}),
     says="a HelmRelease is stuck in pending-upgrade: it waits for a Job that never gets a pod",
     cause="helm-release-pending",
     object="HelmRelease {gitops.namespace}/clusterspec-pending",
@@ -264,7 +272,7 @@ RELEASE_PENDING = Fault(
 )
 RELEASE_FORCED = Fault(
     slug="release_forced",
-    kind=_release(
+    kind=_add_release(
         "clusterspec-forced",
         {
             "metadata": {
@@ -280,7 +288,7 @@ RELEASE_FORCED = Fault(
 )
 KUSTOMIZE_CONTROLLER_ABSENT = Fault(
     slug="kustomize_controller_absent",
-    kind=_without_pod("kustomize-controller"),
+    kind=_scale_to_zero("kustomize-controller"),
     says="kustomize-controller is scaled to zero",
     cause="flux-down",
     object="Deployment {gitops.namespace}/kustomize-controller",
@@ -291,45 +299,51 @@ KUSTOMIZE_CONTROLLER_ABSENT = Fault(
         "mistake-reported[Kustomization, *]",
         "mistake-alerts",
     ),
-    may_fail=("push-reported", _ORDER, "workloads-have-pods"),
+    may_fail=("push-reported", _SECOND_RUN, "workloads-have-pods"),
 )
 SOURCE_CONTROLLER_ABSENT = Fault(
     slug="source_controller_absent",
-    kind=_without_pod("source-controller"),
+    kind=_scale_to_zero("source-controller"),
     says="source-controller is scaled to zero",
     cause="flux-down",
     object="Deployment {gitops.namespace}/source-controller",
     must_fail=("flux-running", "fetched-manifests-available", "gitops/commits", "mistake-reported"),
-    may_fail=("mistake-alerts", _APPLIED, _LATEST, _ORDER, "workloads-have-pods"),
+    may_fail=("mistake-alerts", _APPLIED, _LATEST, _SECOND_RUN, "workloads-have-pods"),
 )
 NOTIFICATION_CONTROLLER_ABSENT = Fault(
     slug="notification_controller_absent",
-    kind=_without_pod("notification-controller"),
+    kind=_scale_to_zero("notification-controller"),
     says="notification-controller is scaled to zero",
     cause="flux-down",
     object="Deployment {gitops.namespace}/notification-controller",
     must_fail=("flux-running", "push-reported", "mistake-alerts"),
     # The Flux Receiver is also checked as a website.
-    may_fail=(_ORDER, "workloads-have-pods", "networking/public_path", "networking/vps_proxy_resilience"),
+    may_fail=(
+        _SECOND_RUN,
+        "workloads-have-pods",
+        "networking/public_path",
+        "networking/vps_proxy_resilience",
+    ),
 )
 ARTIFACTS_UNAVAILABLE = Fault(
     slug="artifacts_unavailable",
     kind=ObjectChanged(
-        f"/api/v1/{_SPACE}/services/source-controller", {"spec": {"selector": {"app": "clusterspec-unknown"}}}
+        f"/api/v1/{_NAMESPACE_PATH}/services/source-controller",
+        {"spec": {"selector": {"app": "clusterspec-unknown"}}},
     ),
     says="the Service of source-controller selects no pod",
     cause="artifact-gone-still-ready",
     object="Service {gitops.namespace}/source-controller",
     must_fail=("fetched-manifests-available",),
     # After a minute, controllers that log errors about this Service are reported as unhealthy too.
-    may_fail=(_APPLIED, _LATEST, *_OWN, "gitops/drift", "flux-running", _ORDER),
+    may_fail=(_APPLIED, _LATEST, *_TEST_COMMIT_FEATURES, "gitops/drift", "flux-running", _SECOND_RUN),
 )
 ALERT_UNDELIVERED = Fault(
     slug="alert_undelivered",
     kind=Together(
         (
             ObjectAdded(
-                f"/apis/notification.toolkit.fluxcd.io/v1beta3/{_SPACE}/providers",
+                f"/apis/notification.toolkit.fluxcd.io/v1beta3/{_NAMESPACE_PATH}/providers",
                 {
                     "apiVersion": "notification.toolkit.fluxcd.io/v1beta3",
                     "kind": "Provider",
@@ -338,7 +352,7 @@ ALERT_UNDELIVERED = Fault(
                 },
             ),
             ObjectAdded(
-                f"/apis/notification.toolkit.fluxcd.io/v1beta3/{_SPACE}/alerts",
+                f"/apis/notification.toolkit.fluxcd.io/v1beta3/{_NAMESPACE_PATH}/alerts",
                 {
                     "apiVersion": "notification.toolkit.fluxcd.io/v1beta3",
                     "kind": "Alert",
@@ -349,7 +363,7 @@ ALERT_UNDELIVERED = Fault(
                     },
                 },
             ),
-            _kustomization("unheard"),
+            _add_kustomization("unheard"),
         )
     ),
     says="an Alert names a server that does not exist",
@@ -362,7 +376,7 @@ ALERT_UNDELIVERED = Fault(
 OBJECT_BESIDE_GIT = Fault(
     slug="object_beside_git",
     kind=ObjectAdded(
-        f"/api/v1/{_SPACE}/configmaps",
+        f"/api/v1/{_NAMESPACE_PATH}/configmaps",
         # The data is required: the API server records no field manager for an object that has only a name.
         {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "by-hand"}, "data": {"by": "hand"}},
         by="kubectl-create",
@@ -384,5 +398,5 @@ OBJECT_EDITED = Fault(
     cause="object-edited",
     object="Kustomization.kustomize.toolkit.fluxcd.io {gitops.namespace}/metrics-server",
     must_fail=("no-edit-beside-git",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )

@@ -9,28 +9,30 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.together import Together
 
-_ORDER = ("bootstrap/second_run",)
-_PLACE = "{services.test-app.namespace}"
+_SECOND_RUN = ("bootstrap/second_run",)
+_NAMESPACE = "{services.test-app.namespace}"
 _RBAC = "rbac.authorization.k8s.io"
 
 
-def _added(version: str, kind: str, name: str, **body: Any) -> kubernetes.ObjectAdded:
+def _add_object(version: str, kind: str, name: str, **body: Any) -> kubernetes.ObjectAdded:
     manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **body}
     return kubernetes.ObjectAdded(kubernetes.beside("test-app", f"{version} {kind.lower()}s"), manifest)
 
 
 SELECTOR_MISSPELT = Fault(
     slug="selector_misspelt",
-    kind=_added("v1", "Service", "misspelt", spec={"selector": {"app": "nobody"}, "ports": [{"port": 80}]}),
+    kind=_add_object(
+        "v1", "Service", "misspelt", spec={"selector": {"app": "nobody"}, "ports": [{"port": 80}]}
+    ),
     says="a Service selects no pod",
     cause="SelectorMatchesNoPod",
-    object=f"Service {_PLACE}/misspelt",
+    object=f"Service {_NAMESPACE}/misspelt",
     must_fail=("services-have-endpoints",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 BOUND_ROLE_ABSENT = Fault(
     slug="bound_role_absent",
-    kind=_added(
+    kind=_add_object(
         f"{_RBAC}/v1",
         "RoleBinding",
         "dangling",
@@ -38,14 +40,14 @@ BOUND_ROLE_ABSENT = Fault(
     ),
     says="a RoleBinding names a Role that does not exist",
     cause="NotFound",
-    object=f"Role {_PLACE}/absent",
+    object=f"Role {_NAMESPACE}/absent",
     must_fail=("references-resolve",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 JOB_OVERDUE = Fault(
     slug="job_overdue",
     # The pod is deleted at the Job's deadline, so nothing is left behind.
-    kind=_added(
+    kind=_add_object(
         "batch/v1",
         "Job",
         "overdue",
@@ -62,9 +64,9 @@ JOB_OVERDUE = Fault(
     ),
     says="a Job has passed its deadline",
     cause="JobFailed",
-    object=f"Job {_PLACE}/overdue",
+    object=f"Job {_NAMESPACE}/overdue",
     must_fail=("jobs-succeeded",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 FLOW_SCHEMA_DANGLING = Fault(
     slug="flow_schema_dangling",
@@ -81,35 +83,35 @@ FLOW_SCHEMA_DANGLING = Fault(
     cause="NotFound",
     object="FlowSchema dangling",
     must_fail=("objects-ready",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
-_SLEEPS = {"name": "app", "imagePullPolicy": "IfNotPresent", "command": ["sleep", "infinity"]}
+_IDLE_CONTAINER = {"name": "app", "imagePullPolicy": "IfNotPresent", "command": ["sleep", "infinity"]}
 
 
-def _deployment(name: str, container: dict[str, Any], **pod: Any) -> dict[str, Any]:
-    manifest = kubernetes.unstarted(name, {**_SLEEPS, **container}, replicas=1)
+def _build_deployment(name: str, container: dict[str, Any], **pod: Any) -> dict[str, Any]:
+    manifest = kubernetes.unstarted(name, {**_IDLE_CONTAINER, **container}, replicas=1)
     manifest["spec"]["template"]["spec"].update(terminationGracePeriodSeconds=1, **pod)
     return manifest
 
 
 _DEPLOYMENTS = kubernetes.beside("test-app", "apps/v1 deployments")
 _VOLUMES = "/api/v1/persistentvolumes"
-_ONE = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+_STATIC_VOLUME_SPEC = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
 PROBE_KILLS = Fault(
     slug="probe_kills",
     kind=kubernetes.ObjectAdded(
         _DEPLOYMENTS,
-        _deployment(
+        _build_deployment(
             "probed",
             {"livenessProbe": {"tcpSocket": {"port": 8080}, "periodSeconds": 1, "failureThreshold": 1}},
         ),
     ),
     says="a liveness probe checks a port on which nothing listens",
     cause="LivenessProbeFailed",
-    object=f"Deployment {_PLACE}/probed",
-    shows=symptoms.waits(_PLACE, "CrashLoopBackOff"),
+    object=f"Deployment {_NAMESPACE}/probed",
+    shows=symptoms.waits(_NAMESPACE, "CrashLoopBackOff"),
     must_fail=("workloads-available",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 VOLUME_DELETED_IN_USE = Fault(
     slug="volume_deleted_in_use",
@@ -121,19 +123,27 @@ VOLUME_DELETED_IN_USE = Fault(
                     "apiVersion": "v1",
                     "kind": "PersistentVolume",
                     "metadata": {"name": "deleted"},
-                    "spec": {**_ONE, "capacity": {"storage": "1Mi"}, "hostPath": {"path": "/var/lib"}},
+                    "spec": {
+                        **_STATIC_VOLUME_SPEC,
+                        "capacity": {"storage": "1Mi"},
+                        "hostPath": {"path": "/var/lib"},
+                    },
                 },
             ),
-            _added(
+            _add_object(
                 "v1",
                 "PersistentVolumeClaim",
                 "deleted",
-                spec={**_ONE, "volumeName": "deleted", "resources": {"requests": {"storage": "1Mi"}}},
+                spec={
+                    **_STATIC_VOLUME_SPEC,
+                    "volumeName": "deleted",
+                    "resources": {"requests": {"storage": "1Mi"}},
+                },
             ),
             # The `then` patch waits until the pod is running, and therefore until the PVC is bound.
             kubernetes.ObjectAdded(
                 _DEPLOYMENTS,
-                _deployment(
+                _build_deployment(
                     "deleted",
                     {},
                     volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "deleted"}}],
@@ -147,7 +157,7 @@ VOLUME_DELETED_IN_USE = Fault(
     cause="StuckTerminating",
     object="PersistentVolume deleted",
     must_fail=("nothing-terminating",),
-    may_fail=(*_ORDER, "storage/volumes"),
+    may_fail=(*_SECOND_RUN, "storage/volumes"),
 )
 LISTENS_ON_LOOPBACK = Fault(
     slug="listens_on_loopback",
@@ -156,17 +166,17 @@ LISTENS_ON_LOOPBACK = Fault(
             # The `then` patch waits until the pod is running.
             kubernetes.ObjectAdded(
                 _DEPLOYMENTS,
-                _deployment("inward", {"command": ["httpd", "-f", "-p", "127.0.0.1:8080"]}),
+                _build_deployment("inward", {"command": ["httpd", "-f", "-p", "127.0.0.1:8080"]}),
                 then={"metadata": {"annotations": {"clusterspec/started": "true"}}},
             ),
-            _added(
+            _add_object(
                 "v1", "Service", "inward", spec={"selector": {"app": "inward"}, "ports": [{"port": 8080}]}
             ),
         )
     ),
     says="a ready server listens only on its loopback address",
     cause="ListensOnLoopback",
-    object=f"Service {_PLACE}/inward",
+    object=f"Service {_NAMESPACE}/inward",
     must_fail=("services-have-listeners",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )

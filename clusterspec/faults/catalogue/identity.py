@@ -10,14 +10,14 @@ from clusterspec.faults.kinds.together import Together
 
 _KEYCLOAK = kubernetes.workload("identity")
 _GITEA = kubernetes.workload("gitea")
-_INTERNAL = "identity.{services.identity.namespace}.svc.cluster.local"
-_GIVEN = "{credentials.gitea-client.kubernetes_secret.name}"
+_INTERNAL_HOSTNAME = "identity.{services.identity.namespace}.svc.cluster.local"
+_CLIENT_SECRET_NAME = "{credentials.gitea-client.kubernetes_secret.name}"
 _PROVIDER = ("identity/identity_provider", "identity/codes")
 _REACHED, _FOREIGN, _KEYS = "logins-reach-provider", "foreign-redirect-refused", "provider-serves-keys"
-_ARRIVES = "test-account-arrives"
+_TEST_ACCOUNT_LOGIN = "test-account-arrives"
 """Gitea is the only lab application whose login works without JavaScript."""
 _OUTSIDERS = "outsider-refused"
-_EVERYWHERE = (
+_NEEDS_PROVIDER = (
     *_PROVIDER,
     "login-leads-to-provider",
     "identity/refusals",
@@ -26,15 +26,15 @@ _EVERYWHERE = (
     _FOREIGN,
     _KEYS,
 )
-_SIGNED_IN = ("identity/single_sign_on", "matrix-login-token", _ARRIVES)
+_SIGNED_IN = ("identity/single_sign_on", "matrix-login-token", _TEST_ACCOUNT_LOGIN)
 _BY_GROUP = ("sso-admin", "sso-promoted", "sso-demoted")
 """Scenarios in which group membership grants admin permissions."""
-_VISITED = "websites-answer-visitor"
-_CODE_OF_ANOTHER = "forgery-refused[*, a code of another client, *]"
+_WEBSITES_REACHABLE = "websites-answer-visitor"
+_OTHER_CLIENT_CODE = "forgery-refused[*, a code of another client, *]"
 _NEEDS_VAULT = "dependencies-acyclic"
 
 
-def _at(party: str) -> tuple[str, ...]:
+def _list_login_scenarios(party: str) -> tuple[str, ...]:
     """Return the scenarios that test successful or rejected logins to an application."""
     return (
         f"wrong-password-refused[{party}]",
@@ -47,7 +47,7 @@ def _at(party: str) -> tuple[str, ...]:
     )
 
 
-def _as_client(party: str) -> tuple[str, ...]:
+def _list_client_scenarios(party: str) -> tuple[str, ...]:
     """Return the scenarios that use the identity provider with this application's client."""
     return (
         f"id-token-signed-asymmetrically[{party}]",
@@ -65,11 +65,11 @@ IDENTITY_PROVIDER_503 = Fault(
     says="the identity provider has no pods, and its URL returns HTTP 503",
     cause="authentik-503",
     object="Deployment {services.identity.namespace}/{services.identity.workload}",
-    must_fail=(*_EVERYWHERE, *_SIGNED_IN),
+    must_fail=(*_NEEDS_PROVIDER, *_SIGNED_IN),
     may_fail=(
         "login-requests-unique",
         "forged-identity-refused",
-        _VISITED,
+        _WEBSITES_REACHABLE,
         "networking/vps_proxy_resilience",
         "workloads-have-pods",
     ),
@@ -83,13 +83,13 @@ CLIENT_SECRET_DIFFERS = Fault(
     object="Client gitea",
     must_fail=(
         "identity/single_sign_on[Gitea]",
-        _ARRIVES,
+        _TEST_ACCOUNT_LOGIN,
         "code-needs-client-secret[Gitea]",
         # The login fails before the code or the token is checked.
         "forgery-refused[Gitea, an expired code, the code]",
         "forgery-refused[Gitea, a code of another client, the code]",
         "foreign-audience-refused[Gitea]",
-        *_as_client("Gitea"),
+        *_list_client_scenarios("Gitea"),
     ),
 )
 REDIRECT_URI_MISSING = Fault(
@@ -102,11 +102,11 @@ REDIRECT_URI_MISSING = Fault(
         "login-leads-to-provider[Gitea]",
         _REACHED,
         _FOREIGN,
-        _ARRIVES,
-        *_at("Gitea"),
-        *_as_client("Gitea"),
+        _TEST_ACCOUNT_LOGIN,
+        *_list_login_scenarios("Gitea"),
+        *_list_client_scenarios("Gitea"),
     ),
-    may_fail=(_CODE_OF_ANOTHER,),
+    may_fail=(_OTHER_CLIENT_CODE,),
 )
 REDIRECT_URI_OPEN = Fault(
     slug="redirect_uri_open",
@@ -114,7 +114,7 @@ REDIRECT_URI_OPEN = Fault(
     says="the identity provider accepts any redirect URI for Gitea",
     cause="redirect-uri-open",
     object="Client gitea",
-    must_fail=("redirect-uri-exact[Gitea]", _FOREIGN, _ARRIVES),
+    must_fail=("redirect-uri-exact[Gitea]", _FOREIGN, _TEST_ACCOUNT_LOGIN),
 )
 CLIENT_PUBLIC = Fault(
     slug="client_public",
@@ -147,12 +147,12 @@ GROUPS_CLAIM_ABSENT = Fault(
         "redirect-uri-exact[Vault]",
         "forgery-refused[Vault, *]",
         "foreign-audience-refused[Vault]",
-        _CODE_OF_ANOTHER,
+        _OTHER_CLIENT_CODE,
     ),
 )
 ISSUER_INTERNAL = Fault(
     slug="issuer_internal",
-    kind=kubernetes.environment(_KEYCLOAK, {"KC_HOSTNAME": f"http://{_INTERNAL}"}),
+    kind=kubernetes.environment(_KEYCLOAK, {"KC_HOSTNAME": f"http://{_INTERNAL_HOSTNAME}"}),
     says="the identity provider advertises an issuer URL that resolves only inside the cluster",
     cause="oidc-internal-authorize-url",
     object="IdentityProvider {services.identity.host}",
@@ -164,15 +164,15 @@ ISSUER_INTERNAL = Fault(
         "identity/refusals",
         "identity/forgeries",
         *_SIGNED_IN,
-        _VISITED,
+        _WEBSITES_REACHABLE,
     ),
-    shows=symptoms.provider_calls_itself(_INTERNAL),
+    shows=symptoms.provider_calls_itself(_INTERNAL_HOSTNAME),
 )
 GITEA_BEFORE_ITS_SECRET = Fault(
     slug="gitea_before_its_secret",
     kind=kubernetes.ObjectRemoved(
-        f"{kubernetes.beside('gitea', 'external-secrets.io/v1beta1 externalsecrets')}/{_GIVEN}",
-        made=f"{kubernetes.beside('gitea', 'v1 secrets')}/{_GIVEN}",
+        f"{kubernetes.beside('gitea', 'external-secrets.io/v1beta1 externalsecrets')}/{_CLIENT_SECRET_NAME}",
+        made=f"{kubernetes.beside('gitea', 'v1 secrets')}/{_CLIENT_SECRET_NAME}",
         rolls=_GITEA,
     ),
     says="Gitea starts before its client secret exists",
@@ -181,17 +181,17 @@ GITEA_BEFORE_ITS_SECRET = Fault(
     must_fail=(
         "login-leads-to-provider[Gitea]",
         "login-requests-unique[Gitea]",
-        *_at("Gitea"),
-        *_as_client("Gitea"),
+        *_list_login_scenarios("Gitea"),
+        *_list_client_scenarios("Gitea"),
         "nothing-starts-before-its-secrets",
     ),
     may_fail=(
         "gitea-restore",
-        _VISITED,
+        _WEBSITES_REACHABLE,
         _NEEDS_VAULT,
         "identity/any_provider",
-        _ARRIVES,
-        _CODE_OF_ANOTHER,
+        _TEST_ACCOUNT_LOGIN,
+        _OTHER_CLIENT_CODE,
         "code-needs-client-secret[Gitea]",
         "redirect-uri-exact[Gitea]",
         "forgery-refused[Gitea, *]",
@@ -212,12 +212,12 @@ SYNAPSE_ROUTE_404 = Fault(
     must_fail=(
         "login-leads-to-provider[Matrix]",
         "login-requests-unique[Matrix]",
-        *_at("Matrix"),
+        *_list_login_scenarios("Matrix"),
         "identity/matrix_client",
     ),
     may_fail=(
-        _VISITED,
-        _CODE_OF_ANOTHER,
+        _WEBSITES_REACHABLE,
+        _OTHER_CLIENT_CODE,
         "code-needs-client-secret[Matrix]",
         "redirect-uri-exact[Matrix]",
         "forgery-refused[Matrix, *]",
@@ -256,7 +256,7 @@ PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
     cause="provider-certificate-untrusted",
     object="Certificate of {services.identity.host}",
     must_fail=(
-        *_EVERYWHERE,
+        *_NEEDS_PROVIDER,
         *_SIGNED_IN,
         "website-chain-of-environment",
     ),
@@ -318,6 +318,6 @@ ADMIN_GROUP_FORGOTTEN = Fault(
     says="Gitea has an empty group as its admin group",
     cause="admin-group-forgotten",
     object="Application gitea",
-    must_fail=tuple(f"{each}[Gitea]" for each in _BY_GROUP),
+    must_fail=tuple(f"{scenario}[Gitea]" for scenario in _BY_GROUP),
     shows=symptoms.runs(_GITEA, "clusterspec/restarted-for"),
 )

@@ -9,8 +9,8 @@ from clusterspec.faults.kinds.together import Together
 
 _GITEA = f"{kubernetes.beside('gitea', 'batch/v1 cronjobs')}/gitea-backup"
 _POWERDNS = f"{kubernetes.beside('powerdns', 'batch/v1 cronjobs')}/powerdns-backup"
-_OF_GITEA = "CronJob {services.gitea.namespace}/gitea-backup"
-_OF_POWERDNS = "CronJob {services.powerdns.namespace}/powerdns-backup"
+_GITEA_CRON_JOB = "CronJob {services.gitea.namespace}/gitea-backup"
+_POWERDNS_CRON_JOB = "CronJob {services.powerdns.namespace}/powerdns-backup"
 _SECOND_RUN = "bootstrap/second_run"
 
 BACKUP_SCHEDULE_STOPPED = Fault(
@@ -23,7 +23,7 @@ BACKUP_SCHEDULE_STOPPED = Fault(
     ),
     says="the Gitea backup CronJob has an impossible starting deadline and last ran 40 days ago",
     cause="ScheduleMissed",
-    object=_OF_GITEA,
+    object=_GITEA_CRON_JOB,
     must_fail=("backups-work",),
     may_fail=(_SECOND_RUN,),
 )
@@ -39,7 +39,7 @@ BACKUP_OF_EMPTY_FOLDER = Fault(
     kind=Together((backups.RepositoryKept(_GITEA), backups.BackupRun(_GITEA, _WITHOUT_DATA))),
     says="the last Gitea backup succeeded but copied an empty directory",
     cause="BackupEmpty",
-    object=_OF_GITEA,
+    object=_GITEA_CRON_JOB,
     must_fail=("gitea-restore",),
     may_fail=(_SECOND_RUN,),
 )
@@ -54,7 +54,7 @@ REPOSITORY_PASSWORD_CHANGED = Fault(
     ),
     says="the password of the Gitea backup repository does not match its Secret",
     cause="RepositoryPasswordWrong",
-    object=_OF_GITEA,
+    object=_GITEA_CRON_JOB,
     must_fail=("gitea-restore",),
     may_fail=(_SECOND_RUN,),
 )
@@ -63,25 +63,25 @@ BACKUP_PACK_DAMAGED = Fault(
     kind=backups.PacksDamaged(_POWERDNS),
     says="every pack in the PowerDNS backup repository has a flipped bit",
     cause="BackupDamaged",
-    object=_OF_POWERDNS,
+    object=_POWERDNS_CRON_JOB,
     must_fail=("powerdns-restore",),
 )
-_CUT = TextReplaced(((" >/dump/", " | head -n 100 >/dump/"),))
+_TRUNCATE_DUMP = TextReplaced(((" >/dump/", " | head -n 100 >/dump/"),))
 DUMP_CUT_SHORT = Fault(
     slug="dump_cut_short",
     kind=Together(
         (
             backups.RepositoryKept(_POWERDNS),
-            backups.BackupRun(_POWERDNS, {"initContainers": {EACH: {"command": _CUT}}}),
+            backups.BackupRun(_POWERDNS, {"initContainers": {EACH: {"command": _TRUNCATE_DUMP}}}),
         )
     ),
     says="the last PowerDNS database dump is truncated after 100 lines, but its Job succeeded",
     cause="DumpTruncated",
-    object=_OF_POWERDNS,
+    object=_POWERDNS_CRON_JOB,
     must_fail=("powerdns-restore",),
     may_fail=(_SECOND_RUN,),
 )
-_NEW_CLAIM = {
+_NEW_PVC = {
     "apiVersion": "v1",
     "kind": "PersistentVolumeClaim",
     "metadata": {"name": "gitea-moved"},
@@ -97,7 +97,7 @@ CLAIM_REPLACED_UNDER_BACKUP = Fault(
     slug="claim_replaced_under_backup",
     kind=Together(
         (
-            kubernetes.ObjectAdded(kubernetes.beside("gitea", "v1 persistentvolumeclaims"), _NEW_CLAIM),
+            kubernetes.ObjectAdded(kubernetes.beside("gitea", "v1 persistentvolumeclaims"), _NEW_PVC),
             kubernetes.ObjectChanged(
                 kubernetes.workload("gitea"),
                 {"spec": {"template": {"spec": {"volumes": _NEW_VOLUME}}}},
@@ -107,7 +107,7 @@ CLAIM_REPLACED_UNDER_BACKUP = Fault(
     ),
     says="Gitea has moved to a new PVC, but its backup still copies the old one",
     cause="BackupSourceReplaced",
-    object=_OF_GITEA,
+    object=_GITEA_CRON_JOB,
     must_fail=("backups-work",),
     may_fail=(_SECOND_RUN, "gitea-restore"),
 )
@@ -116,7 +116,7 @@ BACKUP_STORE_FULL = Fault(
     kind=Together((backups.StoreFilled(_POWERDNS), backups.BackupRun(_POWERDNS, fails=True))),
     says="the PowerDNS backup store is full, and the last backup failed",
     cause="JobFailed",
-    object=_OF_POWERDNS,
+    object=_POWERDNS_CRON_JOB,
     must_fail=("backups-work",),
     may_fail=(_SECOND_RUN,),
 )

@@ -10,53 +10,53 @@ from clusterspec.faults.kinds.patches import Also
 from clusterspec.faults.kinds.together import Together
 
 _POOLS = kubernetes.beside("metallb", "metallb.io/v1beta1 ipaddresspools")
-_SERVICES = f"{_POOLS}/{{pool of services}}"
-_GIVEN = "services-pool-auto-assigned"
+_SERVICES_POOL = f"{_POOLS}/{{pool of services}}"
+_AUTO_ASSIGNED = "services-pool-auto-assigned"
 _RESERVED = "reserved-address-on-request"
-_MOVES = "address-moves"
-_FULL = "pool-exhausted"
+_ADDRESS_FAILOVER = "address-moves"
+_POOL_EXHAUSTED = "pool-exhausted"
 
 
-def _auto_assign(pool: str, *, on: bool) -> kubernetes.ObjectChanged:
-    return kubernetes.ObjectChanged(f"{_POOLS}/{{pool of {pool}}}", {"spec": {"autoAssign": on}})
+def _set_auto_assign(pool: str, *, enabled: bool) -> kubernetes.ObjectChanged:
+    return kubernetes.ObjectChanged(f"{_POOLS}/{{pool of {pool}}}", {"spec": {"autoAssign": enabled}})
 
 
 POOL_CHANGED = Fault(
     slug="pool_changed",
-    kind=kubernetes.ObjectChanged(_SERVICES, {"spec": {"addresses": ["{half of the services}"]}}),
+    kind=kubernetes.ObjectChanged(_SERVICES_POOL, {"spec": {"addresses": ["{half of the services}"]}}),
     says="the shared address pool has lost half of its addresses",
     cause="address-pool-drift",
     object="IPAddressPool {services.metallb.namespace}/{pool of services}",
-    must_fail=("pools-as-planned", _FULL),
+    must_fail=("pools-as-planned", _POOL_EXHAUSTED),
 )
 POOL_OUTGROWN = Fault(
     slug="pool_outgrown",
-    kind=kubernetes.ObjectChanged(_SERVICES, {"spec": {"addresses": Also(("{beyond the route}",))}}),
+    kind=kubernetes.ObjectChanged(_SERVICES_POOL, {"spec": {"addresses": Also(("{beyond the route}",))}}),
     says="the shared address pool has addresses outside the advertised route",
     cause="pool-outside-route",
     object="IPAddressPool {services.metallb.namespace}/{pool of services}",
     must_fail=(
         "pools-as-planned",
         "route-covers-vips",
-        _FULL,
+        _POOL_EXHAUSTED,
     ),
     # The assigned address may be one that the VPS does not reach.
-    may_fail=(_GIVEN, _RESERVED),
+    may_fail=(_AUTO_ASSIGNED, _RESERVED),
 )
 RESERVED_POOLS_GIVEN_AWAY = Fault(
     slug="reserved_pools_given_away",
     kind=Together(
         (
-            _auto_assign("ingress", on=True),
-            _auto_assign("dns", on=True),
-            _auto_assign("services", on=False),
+            _set_auto_assign("ingress", enabled=True),
+            _set_auto_assign("dns", enabled=True),
+            _set_auto_assign("services", enabled=False),
         )
     ),
     says="the reserved pools assign their addresses automatically, and the shared one only on request",
     cause="reserved-pool-open",
     object="IPAddressPool {services.metallb.namespace}/{pool of dns}",
-    must_fail=("pool-assignment", _GIVEN, _RESERVED, _FULL),
-    may_fail=(_MOVES,),
+    must_fail=("pool-assignment", _AUTO_ASSIGNED, _RESERVED, _POOL_EXHAUSTED),
+    may_fail=(_ADDRESS_FAILOVER,),
 )
 ANNOUNCED_ON_NO_CARD = Fault(
     slug="announced_on_no_card",
@@ -67,7 +67,7 @@ ANNOUNCED_ON_NO_CARD = Fault(
     says="MetalLB announces its addresses on a pod interface instead of the node interface",
     cause="metallb-announces-lxc",
     object="L2Advertisement {services.metallb.namespace}/*",
-    must_fail=(_GIVEN, _MOVES),
+    must_fail=(_AUTO_ASSIGNED, _ADDRESS_FAILOVER),
     may_fail=PUBLIC,
 )
 SPEAKER_ABSENT = Fault(
@@ -79,7 +79,7 @@ SPEAKER_ABSENT = Fault(
     says="MetalLB has no speaker, so no node announces load balancer addresses",
     cause="announcement-stopped",
     object="DaemonSet {services.metallb.namespace}/{services.metallb.workload}",
-    must_fail=(_GIVEN, _MOVES),
+    must_fail=(_AUTO_ASSIGNED, _ADDRESS_FAILOVER),
     may_fail=PUBLIC,
     shows=symptoms.gone("metallb", "DaemonSet"),
 )

@@ -9,7 +9,7 @@ from clusterspec.faults.kinds.patches import EACH, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _POWERDNS = kubernetes.workload("powerdns")
-_PROXY = 5353
+_PROXY_PORT = 5353
 AXFR = "axfr-complete"
 GROWN = "axfr-grown-zone"
 LARGE = "axfr-large-zone"
@@ -37,10 +37,10 @@ PUBLIC = (
 """Features that need DNS or that use an application through its public hostname."""
 
 
-def _configured(pattern: str, becomes: str) -> kubernetes.ObjectChanged:
+def _edit_powerdns_config(pattern: str, replacement: str) -> kubernetes.ObjectChanged:
     return kubernetes.ObjectChanged(
         kubernetes.beside("powerdns", "v1 configmaps/*"),
-        {"data": {"pdns.conf": TextReplaced(((pattern, becomes),))}},
+        {"data": {"pdns.conf": TextReplaced(((pattern, replacement),))}},
         rolls=_POWERDNS,
     )
 
@@ -124,11 +124,11 @@ TRANSFERS_INTERCEPTED = Fault(
                 _POWERDNS,
                 {"spec": {"template": {"metadata": {"annotations": {"io.cilium.proxy.denylist": None}}}}},
             ),
-            interception.ProxyStarted(_PROXY, linger=10.0),
+            interception.ProxyStarted(_PROXY_PORT, linger=10.0),
             network.NetworkChanged(
                 "gateway",
                 "iptables nat PREROUTING -i tailnet0 -p tcp -d {vips.dns} --dport 53"
-                f" -j DNAT --to-destination {{tailnet gateway}}:{_PROXY}",
+                f" -j DNAT --to-destination {{tailnet gateway}}:{_PROXY_PORT}",
             ),
         )
     ),
@@ -147,7 +147,7 @@ TRANSFERS_INTERCEPTED = Fault(
 )
 TRANSFERS_REFUSED = Fault(
     slug="transfers_refused",
-    kind=_configured(r"^allow-axfr-ips=.*$", "allow-axfr-ips=127.0.0.0/8"),
+    kind=_edit_powerdns_config(r"^allow-axfr-ips=.*$", "allow-axfr-ips=127.0.0.0/8"),
     says="PowerDNS allows no zone transfer",
     cause="pdns-chart-config-ignored",
     object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
@@ -190,7 +190,7 @@ NOTIFY_SENT = Fault(
     slug="notify_sent",
     kind=Together(
         (
-            _configured(r"\Alaunch=", "primary=yes\nlaunch="),
+            _edit_powerdns_config(r"\Alaunch=", "primary=yes\nlaunch="),
             zones.ZoneChanged(zones.KIND, ("primary",), restarts="{vps.name_server}"),
         )
     ),

@@ -9,7 +9,7 @@ from clusterspec.faults.kinds import kubernetes, network
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 
-_CALLED_EVERYWHERE = "pod-to-service"
+_POD_TO_SERVICE = "pod-to-service"
 _LOAD_BALANCED = (
     "cluster-dns",
     "services-pool-auto-assigned",
@@ -19,20 +19,20 @@ _LOAD_BALANCED = (
 _ADVERTISED = "route {routes.advertised}"
 
 
-def _unreachable(on: str, to: str) -> network.NetworkChanged:
-    return network.NetworkChanged(on, f"unreachable {{pods of {to}}}")
+def _block_pod_route(source: str, destination: str) -> network.NetworkChanged:
+    return network.NetworkChanged(source, f"unreachable {{pods of {destination}}}")
 
 
 POD_ROUTE_MISSING = Fault(
     slug="pod_route_missing",
-    kind=_unreachable("first worker", "second worker"),
+    kind=_block_pod_route("first worker", "second worker"),
     says="the first worker has no route to the pods of the second worker",
     cause="pod-route-missing",
     object="Node {name of first worker}",
     must_fail=(
         "pod-to-pod[a pod on the first worker, second worker]",
         "pod-to-pod[the first worker, second worker]",
-        _CALLED_EVERYWHERE,
+        _POD_TO_SERVICE,
     ),
     may_fail=(*_LOAD_BALANCED, "storage/restore"),
 )
@@ -40,9 +40,9 @@ CONTROLLER_WITHOUT_POD_ROUTES = Fault(
     slug="controller_without_pod_routes",
     kind=Together(
         (
-            _unreachable("first control-plane node", "first worker"),
-            _unreachable("first control-plane node", "second worker"),
-            _unreachable("first control-plane node", "second control-plane node"),
+            _block_pod_route("first control-plane node", "first worker"),
+            _block_pod_route("first control-plane node", "second worker"),
+            _block_pod_route("first control-plane node", "second control-plane node"),
         )
     ),
     says="the first control-plane node has no route to the pods of any other node",
@@ -53,7 +53,7 @@ CONTROLLER_WITHOUT_POD_ROUTES = Fault(
         "pod-to-pod[a pod on the first control-plane node, second worker]",
         "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
         "pod-to-pod[the first control-plane node, first worker]",
-        _CALLED_EVERYWHERE,
+        _POD_TO_SERVICE,
     ),
     # The API VIP may be on the first control-plane node, whose API server then reaches no pods.
     may_fail=(
@@ -73,16 +73,16 @@ PODS_OF_A_NODE_ISOLATED = Fault(
     says="pods on the first worker cannot reach each other",
     cause="pods-filtered",
     object="PodNetwork {cluster.pod_network}",
-    must_fail=("pod-to-pod[a pod on the first worker, first worker]", _CALLED_EVERYWHERE),
+    must_fail=("pod-to-pod[a pod on the first worker, first worker]", _POD_TO_SERVICE),
     may_fail=(*_LOAD_BALANCED, "storage/restore"),
 )
 PODS_CLOSED_TO_THE_API = Fault(
     slug="pods_closed_to_the_api",
     kind=Together(
         (
-            _unreachable("first control-plane node", "second worker"),
-            _unreachable("second control-plane node", "second worker"),
-            _unreachable("third control-plane node", "second worker"),
+            _block_pod_route("first control-plane node", "second worker"),
+            _block_pod_route("second control-plane node", "second worker"),
+            _block_pod_route("third control-plane node", "second worker"),
         )
     ),
     says="no control-plane node has a route to the pods of the second worker",
@@ -91,7 +91,7 @@ PODS_CLOSED_TO_THE_API = Fault(
     must_fail=(
         "pod-to-pod[the API server, second worker]",
         "pod-to-pod[a pod on the first control-plane node, second worker]",
-        _CALLED_EVERYWHERE,
+        _POD_TO_SERVICE,
     ),
     may_fail=(*_LOAD_BALANCED, "networking/metallb", "observability/metrics_server", "storage/restore"),
 )

@@ -10,10 +10,10 @@ from clusterspec.faults.kinds import kubernetes, samples
 from clusterspec.faults.kinds.samples import HERE
 from clusterspec.faults.kinds.together import Together
 
-_ORDER = ("bootstrap/second_run",)
+_SECOND_RUN = ("bootstrap/second_run",)
 
 
-def _changed_under_its_pod(name: str, pod: dict[str, object]) -> kubernetes.ObjectAdded:
+def _add_outdated_deployment(name: str, pod: dict[str, object]) -> kubernetes.ObjectAdded:
     """Add a Deployment, then pause it and patch its template, so that the running pod is unchanged."""
     deployment = samples.deployment(name, 1)
     patch = {"spec": {"paused": True, "template": {"spec": pod}}}
@@ -22,7 +22,7 @@ def _changed_under_its_pod(name: str, pod: dict[str, object]) -> kubernetes.Obje
 
 RUNNING_POD_LACKS_CONFIG = Fault(
     slug="running_pod_lacks_config",
-    kind=_changed_under_its_pod(
+    kind=_add_outdated_deployment(
         "lacks-settings",
         {"containers": [{**samples.WAITS, "envFrom": [{"configMapRef": {"name": "deleted"}}]}]},
     ),
@@ -30,18 +30,18 @@ RUNNING_POD_LACKS_CONFIG = Fault(
     cause="NotFound",
     object=f"ConfigMap {HERE}/deleted",
     must_fail=("moved-pods-start",),
-    may_fail=(*_ORDER, "rollouts-finished"),
+    may_fail=(*_SECOND_RUN, "rollouts-finished"),
 )
 RUNNING_IMAGE_WITHDRAWN = Fault(
     slug="running_image_withdrawn",
-    kind=_changed_under_its_pod(
+    kind=_add_outdated_deployment(
         "lacks-next-image", {"containers": [{**samples.WAITS, "image": "{mirrored registry}/withdrawn:1"}]}
     ),
     says="the replacement for a running pod needs an image that is not in the registry",
     cause="ImageNotFound",
     object=f"Deployment {HERE}/lacks-next-image",
     must_fail=("moved-images-pullable",),
-    may_fail=(*_ORDER, "rollouts-finished"),
+    may_fail=(*_SECOND_RUN, "rollouts-finished"),
 )
 VOLUME_DEGRADED = Fault(
     slug="volume_degraded",
@@ -57,7 +57,7 @@ VOLUME_DEGRADED = Fault(
     cause="StorageDegraded",
     object=f"Volume {HERE}/degraded",
     must_fail=("storage-not-degraded",),
-    may_fail=(*_ORDER, "custom-resources-ready"),
+    may_fail=(*_SECOND_RUN, "custom-resources-ready"),
 )
 BACKUP_RUNNING = Fault(
     slug="backup_running",
@@ -89,7 +89,7 @@ API_SERVER_BEHIND = Fault(
     cause="VersionSkew",
     object="Node *",
     must_fail=("versions-compatible",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 WEBHOOK_WITHOUT_POD = Fault(
     slug="webhook_without_pod",
@@ -123,5 +123,5 @@ WEBHOOK_WITHOUT_POD = Fault(
     cause="NotFound",
     object=f"Service {HERE}/uninstalled",
     must_fail=("moved-pods-admitted",),
-    may_fail=(*_ORDER, "next-pods-admitted"),
+    may_fail=(*_SECOND_RUN, "next-pods-admitted"),
 )

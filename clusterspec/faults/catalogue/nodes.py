@@ -13,8 +13,8 @@ from clusterspec.provisioning.target import Target
 
 _NODE = "/api/v1/nodes/{node}"
 _CONDITIONS = "nodes-without-pressure"
-_CONFIGURED = "/etc/kubernetes/kubelet.yaml"
-_SOFT = """evictionSoft: {nodefs.available: 99%}
+_KUBELET_CONFIG = "/etc/kubernetes/kubelet.yaml"
+_SOFT_EVICTION = """evictionSoft: {nodefs.available: 99%}
 evictionSoftGracePeriod: {nodefs.available: 10h}
 evictionHard:"""
 _LOST_NODE = (
@@ -48,16 +48,16 @@ done
 """
 
 
-def _second_address(on: str) -> network.NetworkChanged:
+def _add_second_address(on: str) -> network.NetworkChanged:
     return network.NetworkChanged(on, "address {spare}/{prefix} dev {node.interface}")
 
 
-def _make_older(target: Target, file: Path) -> None:
+def _write_older_kubelet(target: Target, file: Path) -> None:
     """Write a copy of the kubelet that reports the previous patch version."""
     version = target.inventory.cluster.kubernetes_version
-    before = f"{version[:-1]}{(int(version[-1]) - 1) % 10}"  # the length must not change in the binary
+    older_version = f"{version[:-1]}{(int(version[-1]) - 1) % 10}"  # the length must not change in the binary
     content = (reach.lab(target).artifacts.bin / file.name).read_bytes()
-    file.write_bytes(content.replace(version.encode(), before.encode()))
+    file.write_bytes(content.replace(version.encode(), older_version.encode()))
     file.chmod(0o755)
 
 
@@ -112,7 +112,7 @@ KUBELET_UNDEAD = Fault(
 )
 EXTRA_ADDRESS_ON_INTERFACE = Fault(
     slug="extra_address_on_interface",
-    kind=_second_address("first worker"),
+    kind=_add_second_address("first worker"),
     says="the first worker's network interface has a second address",
     cause="worker-dual-ip",
     object="Node {name of first worker}",
@@ -125,7 +125,7 @@ NODE_ADDRESS_CHANGED = Fault(
     slug="node_address_changed",
     kind=Together(
         (
-            _second_address("second worker"),
+            _add_second_address("second worker"),
             files.command_line("second worker", "kubelet", ("--node-ip={address}", "--node-ip={spare}")),
         )
     ),
@@ -167,7 +167,7 @@ KUBELET_OF_ANOTHER_VERSION = Fault(
     slug="kubelet_of_another_version",
     kind=Together(
         (
-            files.FileMade("first worker", "root/kubelet", _make_older),
+            files.FileMade("first worker", "root/kubelet", _write_older_kubelet),
             files.command_line("first worker", "kubelet", ("exec kubelet ", "exec /root/kubelet ")),
         )
     ),
@@ -260,8 +260,8 @@ NODE_UNDER_PRESSURE = Fault(
     slug="node_under_pressure",
     kind=files.FileChanged(
         on="second worker",
-        paths=(_CONFIGURED,),
-        changes=(("evictionHard:", _SOFT),),
+        paths=(_KUBELET_CONFIG,),
+        changes=(("evictionHard:", _SOFT_EVICTION),),
         restarts="kubelet",
     ),
     says="the second worker reports DiskPressure",
@@ -283,7 +283,7 @@ KUBELET_PORT_OPEN = Fault(
     slug="kubelet_port_open",
     kind=files.FileChanged(
         on="first worker",
-        paths=(_CONFIGURED,),
+        paths=(_KUBELET_CONFIG,),
         changes=((r"\Z", "readOnlyPort: 10255\n"),),
         restarts="kubelet",
     ),

@@ -24,36 +24,36 @@ _PROMETHEUS = f"{_APPS}/{{of metrics}}/deployments/prometheus"
 _ALERTMANAGER = f"{_APPS}/{{of metrics}}/deployments/alertmanager"
 _LOGS = f"{_APPS}/{{of logs}}/deployments/logs"
 _COLLECTOR = f"{_APPS}/{{of logs}}/daemonsets/log-collector"
-_AGAIN = "bootstrap/second_run"
-_PRINTED = ("lines-found", "long-lines-found", "burst-found")
-_NAME = "app.kubernetes.io/name"
+_SECOND_RUN = "bootstrap/second_run"
+_LOG_DELIVERY_SCENARIOS = ("lines-found", "long-lines-found", "burst-found")
+_NAME_LABEL = "app.kubernetes.io/name"
 
 
-def _arguments(workload: str, change: TextReplaced | Also) -> ObjectChanged:
+def _change_arguments(workload: str, change: TextReplaced | Also) -> ObjectChanged:
     patch = {"spec": {"template": {"spec": {"containers": {EACH: {"args": change}}}}}}
     return ObjectChanged(workload, patch, settles=True)
 
 
-def _replaced(*pairs: tuple[str, str]) -> TextReplaced:
+def _replace_text(*pairs: tuple[str, str]) -> TextReplaced:
     return TextReplaced(pairs)
 
 
-def _configured(name: str, file: str, text: TextReplaced | str, reloads: str) -> Reconfigured:
-    return Reconfigured(f"{_CORE}/{{of metrics}}/configmaps/{name}", {"data": {file: text}}, rolls=reloads)
+def _edit_config(name: str, file: str, text: TextReplaced | str, workload: str) -> Reconfigured:
+    return Reconfigured(f"{_CORE}/{{of metrics}}/configmaps/{name}", {"data": {file: text}}, rolls=workload)
 
 
-def _published(namespace: str, name: str, port: int) -> ObjectAdded:
-    spec = {"type": "NodePort", "selector": {_NAME: name}, "ports": [{"port": port}]}
+def _expose_node_port(namespace: str, name: str, port: int) -> ObjectAdded:
+    spec = {"type": "NodePort", "selector": {_NAME_LABEL: name}, "ports": [{"port": port}]}
     service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": f"published-{name}"}, "spec": spec}
     return ObjectAdded(f"{_CORE}/{namespace}/services", service)
 
 
-def _cramped(target: Target) -> Iterator[Finding]:
+def _check_metrics_capacity(target: Target) -> Iterator[Finding]:
     usage = retention.of_metrics(monitoring.prometheus(target), time.time())
     return retention.cramped(usage, Planned.of(target.inventory).metrics.retention)
 
 
-def _rule(expression: str) -> str:
+def _build_rule_file(expression: str) -> str:
     return f"groups:\n- name: added\n  rules:\n  - record: added\n    expr: {expression}\n"
 
 
@@ -73,87 +73,94 @@ PROMETHEUS_ABSENT = Fault(
         "notifications-steady",
         "no-critical-alert",
     ),
-    may_fail=(_AGAIN, "workloads-have-pods", "observability/strangers"),
+    may_fail=(_SECOND_RUN, "workloads-have-pods", "observability/strangers"),
     shows=found("NoReadyPod", lambda target: prometheus.down(monitoring.prometheus(target))),
     watched=False,
 )
 TARGET_DOWN = Fault(
     slug="target_down",
-    kind=_arguments(f"{_APPS}/{{of metrics}}/daemonsets/node-exporter", _replaced((":9100", ":9101"))),
+    kind=_change_arguments(
+        f"{_APPS}/{{of metrics}}/daemonsets/node-exporter", _replace_text((":9100", ":9101"))
+    ),
     says="node-exporter listens on a different port than Prometheus scrapes",
     cause="TargetDown",
     object="Target node-exporter/*",
     must_fail=("targets-up", "nodes-exported", "node-series-stored"),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     shows=fires("TargetDown"),
     watched=False,
 )
 SCRAPE_SELECTOR_MISSPELT = Fault(
     slug="scrape_selector_misspelt",
-    kind=_configured(
-        "prometheus", "prometheus.yaml", _replaced(("victoria-logs;http", "victoria-logs;web")), _PROMETHEUS
+    kind=_edit_config(
+        "prometheus",
+        "prometheus.yaml",
+        _replace_text(("victoria-logs;http", "victoria-logs;web")),
+        _PROMETHEUS,
     ),
     says="a scrape job selects a port name that no pod has",
     cause="SelectsNothing",
     object="ScrapeJob logs",
     must_fail=("monitors-select",),
-    may_fail=(_AGAIN, "series-steady"),
+    may_fail=(_SECOND_RUN, "series-steady"),
     shows=fires("TargetsAbsent"),
     watched=False,
 )
 RULE_BROKEN = Fault(
     slug="rule_broken",
-    kind=_configured("prometheus-rules", "added.rules.yaml", _rule("up * on (job) up"), _PROMETHEUS),
+    kind=_edit_config(
+        "prometheus-rules", "added.rules.yaml", _build_rule_file("up * on (job) up"), _PROMETHEUS
+    ),
     says="a valid rule fails at every evaluation because of a many-to-many join",
     cause="RuleFailed",
     object="Rule added/added",
     must_fail=("rules-evaluate",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     shows=fires("PrometheusRuleFailures"),
     watched=False,
 )
 PROMETHEUS_MISCONFIGURED = Fault(
     slug="prometheus_misconfigured",
-    kind=_configured("prometheus-rules", "added.rules.yaml", _rule("sum(up"), _PROMETHEUS),
+    kind=_edit_config("prometheus-rules", "added.rules.yaml", _build_rule_file("sum(up"), _PROMETHEUS),
     says="a rule file has a syntax error, so Prometheus keeps its earlier configuration",
     cause="ConfigurationRejected",
     object="Service {metrics.service}",
     must_fail=("prometheus-reloaded",),
-    may_fail=(_AGAIN, "no-critical-alert"),
+    may_fail=(_SECOND_RUN, "no-critical-alert"),
     shows=fires("PrometheusBadConfig"),
     watched=False,
 )
 METRICS_RETENTION_SHORT = Fault(
     slug="metrics_retention_short",
-    kind=_arguments(_PROMETHEUS, _replaced((r"retention\.time=.*", "retention.time=3d"))),
+    kind=_change_arguments(_PROMETHEUS, _replace_text((r"retention\.time=.*", "retention.time=3d"))),
     says="Prometheus keeps its samples for three days",
     cause="RetentionShort",
     object="Service {metrics.service}",
     must_fail=("metrics-kept",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     watched=False,
 )
 METRICS_LIMIT_SMALL = Fault(
     slug="metrics_limit_small",
-    kind=_arguments(_PROMETHEUS, _replaced((r"retention\.size=.*", "retention.size=32MB"))),
+    kind=_change_arguments(_PROMETHEUS, _replace_text((r"retention\.size=.*", "retention.size=32MB"))),
     says="the Prometheus size limit deletes samples long before the retention period ends",
     cause="NoRoom",
     object="Service {metrics.service}",
     must_fail=("metrics-have-room",),
-    may_fail=(_AGAIN, "metrics-kept"),
-    shows=found("NoRoom", _cramped),
+    may_fail=(_SECOND_RUN, "metrics-kept"),
+    shows=found("NoRoom", _check_metrics_capacity),
     watched=False,
 )
 ALERTMANAGER_UNKNOWN = Fault(
     slug="alertmanager_unknown",
-    kind=_configured(
-        "prometheus", "prometheus.yaml", _replaced((r"^(\s+alertmanagers:).*$", r"\1 []")), _PROMETHEUS
+    kind=_edit_config(
+        "prometheus", "prometheus.yaml", _replace_text((r"^(\s+alertmanagers:).*$", r"\1 []")), _PROMETHEUS
     ),
     says="Prometheus has no Alertmanager configured",
     cause="NotSent",
     object="Service {metrics.service}",
     must_fail=("watchdog-fires", "alert-arrives"),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     shows=found(
         "NotSent",
         lambda target: alertmanager.inactive(
@@ -164,20 +171,20 @@ ALERTMANAGER_UNKNOWN = Fault(
 )
 ALERTMANAGER_MISCONFIGURED = Fault(
     slug="alertmanager_misconfigured",
-    kind=_configured(
-        "alertmanager", "alertmanager.yaml", _replaced(("name: owner", "name: renamed")), _ALERTMANAGER
+    kind=_edit_config(
+        "alertmanager", "alertmanager.yaml", _replace_text(("name: owner", "name: renamed")), _ALERTMANAGER
     ),
     says="a route names a receiver that was renamed, so Alertmanager keeps its earlier configuration",
     cause="ConfigurationRejected",
     object="Service {alerts.service}",
     must_fail=("alertmanager-reloaded",),
-    may_fail=(_AGAIN, "no-critical-alert"),
+    may_fail=(_SECOND_RUN, "no-critical-alert"),
     shows=fires("AlertmanagerFailedReload"),
     watched=False,
 )
 ROUTE_MISSING = Fault(
     slug="route_missing",
-    kind=_configured(
+    kind=_edit_config(
         "alertmanager",
         "alertmanager.yaml",
         "route:\n  receiver: 'null'\nreceivers:\n- name: 'null'\n",
@@ -187,7 +194,7 @@ ROUTE_MISSING = Fault(
     cause="AlertNotRouted",
     object="Receiver *",
     must_fail=("alerts-routed", "alert-arrives"),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     shows=found(
         "AlertNotRouted",
         lambda target: alertmanager.unrouted(monitoring.prometheus(target), monitoring.alertmanager(target)),
@@ -201,7 +208,7 @@ RECEIVER_STOPPED = Fault(
     cause="NotDelivered",
     object="Receiver {alerts.test_receiver}",
     must_fail=("alert-arrives",),
-    may_fail=(_AGAIN, "notifications-delivered"),
+    may_fail=(_SECOND_RUN, "notifications-delivered"),
     watched=False,
 )
 SILENCE_FORGOTTEN = Fault(
@@ -216,68 +223,80 @@ SILENCE_FORGOTTEN = Fault(
 LOG_STORE_FULL = Fault(
     slug="log_store_full",
     # Raise the free-space threshold instead of filling the volume, because lab volumes share the host's disk.
-    kind=_arguments(_LOGS, Also(("-storage.minFreeDiskSpaceBytes=1000TB",))),
+    kind=_change_arguments(_LOGS, Also(("-storage.minFreeDiskSpaceBytes=1000TB",))),
     says="the log store is low on disk space and rejects new logs",
     cause="StoreFull",
     object="* {logs.service}*",
-    must_fail=("logs-have-room", "no-critical-alert", *_PRINTED),
-    may_fail=(_AGAIN, "namespaces-logged", "pods-logged"),
+    must_fail=("logs-have-room", "no-critical-alert", *_LOG_DELIVERY_SCENARIOS),
+    may_fail=(_SECOND_RUN, "namespaces-logged", "pods-logged"),
     shows=fires("StoreFull"),
     watched=False,
 )
 LOGS_RETENTION_SHORT = Fault(
     slug="logs_retention_short",
-    kind=_arguments(_LOGS, _replaced(("retentionPeriod=.*", "retentionPeriod=3d"))),
+    kind=_change_arguments(_LOGS, _replace_text(("retentionPeriod=.*", "retentionPeriod=3d"))),
     says="the log store retains logs for only three days",
     cause="RetentionShort",
     object="Service {logs.service}",
     must_fail=("logs-kept",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     watched=False,
 )
-_ELSEWHERE = {"matchFields": [{"key": "metadata.name", "operator": "NotIn", "values": ["{first worker}"]}]}
-_AVOIDS: dict[str, Any] = {
-    "nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [_ELSEWHERE]}}
+_NOT_FIRST_WORKER = {
+    "matchFields": [{"key": "metadata.name", "operator": "NotIn", "values": ["{first worker}"]}]
+}
+_COLLECTOR_AFFINITY: dict[str, Any] = {
+    "nodeAffinity": {
+        "requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [_NOT_FIRST_WORKER]}
+    }
 }
 COLLECTOR_MISSING = Fault(
     slug="collector_missing",
-    kind=ObjectChanged(_COLLECTOR, {"spec": {"template": {"spec": {"affinity": _AVOIDS}}}}, settles=True),
+    kind=ObjectChanged(
+        _COLLECTOR, {"spec": {"template": {"spec": {"affinity": _COLLECTOR_AFFINITY}}}}, settles=True
+    ),
     says="the log collector DaemonSet reports ready but excludes the first worker",
     cause="CollectorDown",
     object="DaemonSet {logs.collector}",
-    must_fail=_PRINTED,
-    may_fail=(_AGAIN, "namespaces-logged", "pods-logged"),
+    must_fail=_LOG_DELIVERY_SCENARIOS,
+    may_fail=(_SECOND_RUN, "namespaces-logged", "pods-logged"),
     shows=fires("CollectorMissing"),
     watched=False,
 )
 LOGS_RATE_LIMITED = Fault(
     slug="logs_rate_limited",
-    kind=_arguments(_COLLECTOR, Also(("-remoteWrite.rateLimit=1",))),
+    kind=_change_arguments(_COLLECTOR, Also(("-remoteWrite.rateLimit=1",))),
     says="a rate limit in the log collectors delays log lines",
     cause="RateLimited",
     object="DaemonSet {logs.collector}",
     must_fail=("burst-found",),
-    may_fail=(_AGAIN, "lines-found", "long-lines-found", "namespaces-logged", "pods-logged"),
+    may_fail=(_SECOND_RUN, "lines-found", "long-lines-found", "namespaces-logged", "pods-logged"),
     shows=fires("LogsRateLimited"),
     watched=False,
 )
-_PRINTS = {"name": "prints", "command": ["/bin/sh", "-c", "trap exit TERM; echo started; sleep 86400 & wait"]}
+_LOGGING_CONTAINER = {
+    "name": "prints",
+    "command": ["/bin/sh", "-c", "trap exit TERM; echo started; sleep 86400 & wait"],
+}
 NAMESPACE_NOT_COLLECTED = Fault(
     slug="namespace_not_collected",
     kind=Together(
         (
-            _arguments(
+            _change_arguments(
                 _COLLECTOR, Also(("-kubernetesCollector.excludeFilter=kubernetes.pod_namespace:=unlogged",))
             ),
             ObjectAdded(_CORE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "unlogged"}}),
-            ObjectAdded(f"{_APPS}/unlogged/deployments", kubernetes.unstarted("prints", _PRINTS, replicas=1)),
+            ObjectAdded(
+                f"{_APPS}/unlogged/deployments",
+                kubernetes.unstarted("prints", _LOGGING_CONTAINER, replicas=1),
+            ),
         )
     ),
     says="a log collector filter excludes a namespace",
     cause="NotCollected",
     object="Namespace unlogged",
     must_fail=("namespaces-logged", "pods-logged"),
-    may_fail=(_AGAIN, "gitops/ownership"),
+    may_fail=(_SECOND_RUN, "gitops/ownership"),
     shows=symptoms.runs(f"{_APPS}/unlogged/deployments/prints", "started"),
     watched=False,
 )
@@ -285,9 +304,9 @@ STORES_PUBLISHED = Fault(
     slug="stores_published",
     kind=Together(
         (
-            _published("{of metrics}", "prometheus", 9090),
-            _published("{of metrics}", "alertmanager", 9093),
-            _published("{of logs}", "victoria-logs", 9428),
+            _expose_node_port("{of metrics}", "prometheus", 9090),
+            _expose_node_port("{of metrics}", "alertmanager", 9093),
+            _expose_node_port("{of logs}", "victoria-logs", 9428),
         )
     ),
     says="Prometheus, Alertmanager and the log store are exposed on NodePorts without authentication",
@@ -308,13 +327,13 @@ OTLP_PORT_CLOSED = Fault(
     cause="OtlpClosed",
     object="Service {of metrics}/jaeger",
     must_fail=("span-found",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
     watched=False,
     variant="monitoring",
 )
 TRACES_PUBLISHED = Fault(
     slug="traces_published",
-    kind=_published("{of metrics}", "jaeger", 16686),
+    kind=_expose_node_port("{of metrics}", "jaeger", 16686),
     says="Jaeger is exposed on a NodePort without authentication",
     cause="OpenToStrangers",
     object="Service */published-jaeger",
@@ -332,7 +351,7 @@ MONITOR_MISSPELT = Fault(
             "apiVersion": "monitoring.coreos.com/v1",
             "kind": "ServiceMonitor",
             "metadata": {"name": "misspelt", "labels": {"release": "monitoring-stack"}},
-            "spec": {"selector": {"matchLabels": {_NAME: "misspelt"}}, "endpoints": [{"port": "http"}]},
+            "spec": {"selector": {"matchLabels": {_NAME_LABEL: "misspelt"}}, "endpoints": [{"port": "http"}]},
         },
     ),
     says="a ServiceMonitor selects a label that no Service has",

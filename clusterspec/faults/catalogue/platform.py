@@ -12,12 +12,12 @@ from clusterspec.faults.kinds.patches import EACH, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _HOSTS = "/etc/containerd/certs.d/{mirrored registry}/hosts.toml"
-_THROUGH = "new-image-through-cache"
+_PULL_THROUGH_CACHE = "new-image-through-cache"
 _FALLBACK = "mirrors-have-fallback"
 _SUSPENDED: dict[str, Any] = {"spec": {"suspend": True}}
 _SNAPSHOTS = tuple(f"/apis/batch/v1/namespaces/{{{store} snapshots}}" for store in ("etcd", "vault"))
-_NOTHING = TextReplaced(((r'mv "\$name\.new" "\$name"', 'rm "$name.new"; : >"$name"'),))
-_EMPTY = {"containers": {EACH: {"command": _NOTHING, "args": _NOTHING}}}
+_WRITE_EMPTY_FILE = TextReplaced(((r'mv "\$name\.new" "\$name"', 'rm "$name.new"; : >"$name"'),))
+_EMPTY_SNAPSHOT_PATCH = {"containers": {EACH: {"command": _WRITE_EMPTY_FILE, "args": _WRITE_EMPTY_FILE}}}
 
 
 def without_fallback(on: str) -> files.FileChanged:
@@ -32,7 +32,7 @@ REGISTRY_DOWN = Fault(
     says="the registry cache has no pod",
     cause="registry-down",
     object="Deployment {services.registry.namespace}/{services.registry.workload}",
-    must_fail=(_THROUGH,),
+    must_fail=(_PULL_THROUGH_CACHE,),
     may_fail=(
         "image-pushed-and-pulled",
         "websites-answer-visitor",
@@ -50,7 +50,7 @@ REGISTRY_MIRROR_SKIPPED = Fault(
     says="the first worker pulls from the upstream registry, not from the cache",
     cause="mirror-skipped",
     object="Node {name of first worker}",
-    must_fail=(_THROUGH, _FALLBACK),
+    must_fail=(_PULL_THROUGH_CACHE, _FALLBACK),
 )
 MIRROR_WITHOUT_UPSTREAM = Fault(
     slug="mirror_without_upstream",
@@ -74,7 +74,9 @@ SNAPSHOTS_EMPTY = Fault(
     slug="snapshots_empty",
     kind=Together(
         tuple(
-            kubernetes.ObjectChanged(job, {"spec": {"jobTemplate": {"spec": {"template": {"spec": _EMPTY}}}}})
+            kubernetes.ObjectChanged(
+                job, {"spec": {"jobTemplate": {"spec": {"template": {"spec": _EMPTY_SNAPSHOT_PATCH}}}}}
+            )
             for job in _SNAPSHOTS
         )
     ),

@@ -8,8 +8,8 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, files, kubernetes, process
 from clusterspec.faults.kinds.patches import EACH, TextReplaced
 
-_VISITED = "websites-answer-visitor"
-_SAME = "vps-same-certificate"
+_WEBSITES_REACHABLE = "websites-answer-visitor"
+_SAME_CERTIFICATE = "vps-same-certificate"
 _OWN_SITES = "vps-own-sites"
 _LOGIN = "login-where-planned"
 _INGRESSES = kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses/*")
@@ -37,13 +37,13 @@ def further_ingress(name: str, host: str, path: str = "/", **annotations: str) -
     )
 
 
-def _proxy(*changes: tuple[str, str]) -> files.FileChanged:
+def _edit_proxy_config(*changes: tuple[str, str]) -> files.FileChanged:
     return files.FileChanged(
         on="vps", paths=("/etc/nginx/nginx.conf",), changes=changes, restarts="{vps.proxy}"
     )
 
 
-def _limited(service: str, size: str) -> kubernetes.ObjectChanged:
+def _limit_body_size(service: str, size: str) -> kubernetes.ObjectChanged:
     """Return a fault kind that limits the request body size on a service's Ingresses."""
     # Traefik, the lab's ingress controller, has a limit only where it buffers requests, as nginx does by default.
     annotations = {f"{_NGINX}/proxy-body-size": size, f"{_NGINX}/proxy-request-buffering": "on"}
@@ -53,16 +53,16 @@ def _limited(service: str, size: str) -> kubernetes.ObjectChanged:
 
 SNI_TERMINATED_AT_VPS = Fault(
     slug="sni_terminated_at_vps",
-    kind=_proxy((r"\.{cluster.domain} cluster;", ".{cluster.domain} own_sites;")),
+    kind=_edit_proxy_config((r"\.{cluster.domain} cluster;", ".{cluster.domain} own_sites;")),
     says="the VPS terminates TLS for the cluster's websites",
     cause="sni-terminated-at-vps",
     object="VPS {vantages.vps.address}",
-    must_fail=(_SAME, _VISITED, NEW_WEBSITE, VAULT_UI),
+    must_fail=(_SAME_CERTIFICATE, _WEBSITES_REACHABLE, NEW_WEBSITE, VAULT_UI),
     may_fail=PUBLIC,
 )
 UNKNOWN_NAMES_PASSED_ON = Fault(
     slug="unknown_names_passed_on",
-    kind=_proxy((r"default own_sites;", "default cluster;")),
+    kind=_edit_proxy_config((r"default own_sites;", "default cluster;")),
     says="the VPS forwards unknown hostnames to the cluster",
     cause="unknown-sni-leaks",
     object="VPS {vantages.vps.address}",
@@ -76,8 +76,8 @@ VPS_PROXY_STOPPED = Fault(
     cause="vps-proxy-down",
     object="VPS {vantages.vps.address}",
     must_fail=(
-        _VISITED,
-        _SAME,
+        _WEBSITES_REACHABLE,
+        _SAME_CERTIFICATE,
         _OWN_SITES,
         "vps-http-not-forwarded",
         NEW_WEBSITE,
@@ -87,7 +87,7 @@ VPS_PROXY_STOPPED = Fault(
 )
 HTTP_PASSED_ON = Fault(
     slug="http_passed_on",
-    kind=_proxy(
+    kind=_edit_proxy_config(
         (
             r'return 404 "no site of this machine is served without TLS\\n";',
             "location / { proxy_set_header Host $host; proxy_pass http://{vips.ingress}; }",
@@ -109,8 +109,8 @@ INGRESS_ABSENT = Fault(
         "ingress-answers-at-vip",
         "ingress-unknown-host",
         "ingress-http-redirect",
-        _VISITED,
-        _SAME,
+        _WEBSITES_REACHABLE,
+        _SAME_CERTIFICATE,
         NEW_WEBSITE,
     ),
     may_fail=(*PUBLIC, "workloads-have-pods"),
@@ -133,7 +133,7 @@ WEBSITE_WITHOUT_TLS = Fault(
     says="the Ingress of the test website has no TLS",
     cause="ingress-without-tls",
     object="Ingress {services.test-app.namespace}/*",
-    must_fail=("ingress-for-every-website", "ingress-unknown-host", _VISITED),
+    must_fail=("ingress-for-every-website", "ingress-unknown-host", _WEBSITES_REACHABLE),
     # cert-manager deletes the website's Certificate.
     may_fail=(*OTHERWISE, "networking/vps_proxy_resilience"),
     shows=symptoms.chain("test-app", by=""),
@@ -153,7 +153,7 @@ WEBSITE_WITHOUT_ROOT = Fault(
     says='the Ingress of the test website does not have the path "/"',
     cause="ingress-without-root",
     object="Ingress {services.test-app.namespace}/*",
-    must_fail=(_VISITED,),
+    must_fail=(_WEBSITES_REACHABLE,),
     may_fail=("bootstrap/*", "networking/vps_proxy_resilience"),
 )
 CLIENTS_FILTERED = Fault(
@@ -170,7 +170,7 @@ CLIENTS_FILTERED = Fault(
 )
 UPLOADS_LIMITED = Fault(
     slug="uploads_limited",
-    kind=_limited("gitea", "1m"),
+    kind=_limit_body_size("gitea", "1m"),
     says="Gitea's Ingress limits requests to 1 MB",
     cause="upload-limit",
     object="Ingress {services.gitea.namespace}/*",
@@ -179,7 +179,7 @@ UPLOADS_LIMITED = Fault(
 )
 GIT_PUSHES_LIMITED = Fault(
     slug="git_pushes_limited",
-    kind=_limited("gitea", "10m"),
+    kind=_limit_body_size("gitea", "10m"),
     says="Gitea's Ingress limits requests to 10 MB",
     cause="PushRefused",
     object="Application gitea",
@@ -188,7 +188,7 @@ GIT_PUSHES_LIMITED = Fault(
 )
 LAYERS_LIMITED = Fault(
     slug="layers_limited",
-    kind=_limited("registry", "1m"),
+    kind=_limit_body_size("registry", "1m"),
     says="the registry's Ingress limits requests to 1 MB",
     cause="PushRefused",
     object="Registry {services.registry.host}",
@@ -238,7 +238,7 @@ PUBLIC_PATH_TOO_WIDE = Fault(
 )
 IDLE_CONNECTIONS_CUT = Fault(
     slug="idle_connections_cut",
-    kind=_proxy((r"proxy_timeout 10m;", "proxy_timeout 5s;")),
+    kind=_edit_proxy_config((r"proxy_timeout 10m;", "proxy_timeout 5s;")),
     says="the VPS closes connections that are idle for 5 seconds",
     cause="idle-connections-cut",
     object="VPS {vantages.vps.address}",
@@ -247,11 +247,11 @@ IDLE_CONNECTIONS_CUT = Fault(
 )
 PROXY_HEADER_SENT = Fault(
     slug="proxy_header_sent",
-    kind=_proxy((r"ssl_preread on;", "ssl_preread on; proxy_protocol on;")),
+    kind=_edit_proxy_config((r"ssl_preread on;", "ssl_preread on; proxy_protocol on;")),
     says="the VPS sends a PROXY header, which the ingress controller does not expect",
     cause="proxy-header-unexpected",
     object="VPS {vantages.vps.address}",
-    must_fail=(_VISITED, _SAME, _OWN_SITES, NEW_WEBSITE),
+    must_fail=(_WEBSITES_REACHABLE, _SAME_CERTIFICATE, _OWN_SITES, NEW_WEBSITE),
     may_fail=(*PUBLIC, "networking/vps_proxy_resilience"),
 )
 VPS_CERTIFICATE_ENDING = Fault(

@@ -10,8 +10,8 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, samples, secrets, zones
 from clusterspec.faults.kinds.samples import HERE, WAITS
 
-_ORDER = ("bootstrap/second_run",)
-_ISSUED = (
+_SECOND_RUN = ("bootstrap/second_run",)
+_ISSUANCE_SCENARIOS = (
     "wildcard-certificate-issued",
     "due-certificate-renewed",
     "new-website-public",
@@ -27,7 +27,7 @@ NEXT_POD_LACKS_CONFIG = Fault(
     cause="NotFound",
     object=f"ConfigMap {HERE}/absent",
     must_fail=("next-pods-have-objects",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 NEXT_POD_LACKS_KEY = Fault(
     slug="next_pod_lacks_key",
@@ -43,7 +43,7 @@ NEXT_POD_LACKS_KEY = Fault(
     cause="KeyNotFound",
     object=f"Secret {HERE}/powerdns-api-key",
     must_fail=("next-pods-have-secrets",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 NEXT_POD_LACKS_NODE = Fault(
     slug="next_pod_lacks_node",
@@ -52,7 +52,7 @@ NEXT_POD_LACKS_NODE = Fault(
     cause="NextPodUnschedulable",
     object=f"CronJob {HERE}/lacks-node",
     must_fail=("next-pods-schedulable",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 IMAGE_WITHDRAWN = Fault(
     slug="image_withdrawn",
@@ -61,7 +61,7 @@ IMAGE_WITHDRAWN = Fault(
     cause="ImageNotFound",
     object=f"CronJob {HERE}/lacks-image",
     must_fail=("images-pullable",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 WEBHOOK_IN_OWN_WAY = Fault(
     slug="webhook_in_own_way",
@@ -97,7 +97,7 @@ WEBHOOK_IN_OWN_WAY = Fault(
     cause="WebhookBlocksItself",
     object="ValidatingWebhookConfiguration in-own-way",
     must_fail=("webhooks-restartable",),
-    may_fail=(*_ORDER, "next-pods-admitted"),
+    may_fail=(*_SECOND_RUN, "next-pods-admitted"),
 )
 REPLICAS_HUDDLED = Fault(
     slug="replicas_huddled",
@@ -119,7 +119,7 @@ REPLICAS_HUDDLED = Fault(
     cause="AllOnOneNode",
     object=f"Deployment {HERE}/huddled",
     must_fail=("one-node-dispensable",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
     shows=symptoms.pods("Deployment", HERE, "huddled", 2),
 )
 POD_MADE_BY_HAND = Fault(
@@ -131,7 +131,7 @@ POD_MADE_BY_HAND = Fault(
     cause="NoController",
     object=f"Pod {HERE}/by-hand",
     must_fail=("pods-have-controllers",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 SECRET_CHANGED_AFTER_START = Fault(
     slug="secret_changed_after_start",
@@ -140,7 +140,7 @@ SECRET_CHANGED_AFTER_START = Fault(
     cause="ChangedSinceStart",
     object=f"Secret {HERE}/powerdns-api-key",
     must_fail=("next-start-reads-same",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 DATABASE_PASSWORD_REPLACED = Fault(
     slug="database_password_replaced",
@@ -149,7 +149,7 @@ DATABASE_PASSWORD_REPLACED = Fault(
     cause="PasswordRejected",
     object="Secret {services.powerdns.namespace}/mariadb",
     must_fail=("database-passwords-valid",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 UNSEAL_KEY_REPLACED = Fault(
     slug="unseal_key_replaced",
@@ -160,7 +160,7 @@ UNSEAL_KEY_REPLACED = Fault(
     cause="UnsealKeyWrong",
     object="Secret {services.vault.namespace}/{vault.unseal_keys}",
     must_fail=("unseal-keys-valid",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 SOLVER_KEY_REPLACED = Fault(
     slug="solver_key_replaced",
@@ -172,7 +172,7 @@ SOLVER_KEY_REPLACED = Fault(
     cause="SolverRefused",
     object="ClusterIssuer {acme.issuer}",
     must_fail=("renewals-possible",),
-    may_fail=(*_ORDER, *_ISSUED),
+    may_fail=(*_SECOND_RUN, *_ISSUANCE_SCENARIOS),
 )
 CAA_FOR_ANOTHER = Fault(
     slug="caa_for_another",
@@ -181,5 +181,5 @@ CAA_FOR_ANOTHER = Fault(
     cause="CaaForbids",
     object="DNS record {cluster.domain} CAA",
     must_fail=("renewals-possible",),
-    may_fail=(*_ISSUED, "secondary-serves-every-record"),
+    may_fail=(*_ISSUANCE_SCENARIOS, "secondary-serves-every-record"),
 )

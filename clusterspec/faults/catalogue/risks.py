@@ -16,14 +16,14 @@ from clusterspec.probes.web.http import Response
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
-_ORDER = ("bootstrap/second_run",)
+_SECOND_RUN = ("bootstrap/second_run",)
 
 
-def _shows_metrics(target: Target) -> bool:
+def _is_serving_metrics(target: Target) -> bool:
     """Return whether /metrics serves metrics. Check the body, because the test website responds on every path."""
     vip = Pinned(target.vantages["workstation"], str(target.inventory.vips.ingress))
-    answer = anonymous.get(vip, filled(target, "https://{services.test-app.host}/metrics"))
-    return isinstance(answer, Response) and answer.text.startswith("# HELP")
+    response = anonymous.get(vip, filled(target, "https://{services.test-app.host}/metrics"))
+    return isinstance(response, Response) and response.text.startswith("# HELP")
 
 
 VOLUME_FILLED = Fault(
@@ -62,7 +62,7 @@ VOLUME_FILLED = Fault(
     cause="VolumeNearlyFull",
     object=f"PersistentVolumeClaim {HERE}/filled",
     must_fail=("space-left",),
-    may_fail=(*_ORDER, "storage/volumes"),
+    may_fail=(*_SECOND_RUN, "storage/volumes"),
     shows=symptoms.pods("Deployment", HERE, "filled", 1),
 )
 QUOTA_USED_UP = Fault(
@@ -72,7 +72,7 @@ QUOTA_USED_UP = Fault(
     cause="QuotaNearlyFull",
     object=f"ResourceQuota {HERE}/used-up",
     must_fail=("quotas-left",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 CONFIG_MAP_SWOLLEN = Fault(
     slug="config_map_swollen",
@@ -81,7 +81,7 @@ CONFIG_MAP_SWOLLEN = Fault(
     cause="ObjectNearlyTooLarge",
     object=f"ConfigMap {HERE}/swollen",
     must_fail=("addresses-left",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 ETCD_QUOTA_NEAR = Fault(
     slug="etcd_quota_near",
@@ -99,7 +99,7 @@ ETCD_QUOTA_NEAR = Fault(
     cause="EtcdNearlyFull",
     object="etcd member *",
     must_fail=("etcd-space-left",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
     shows=Gate(
         lambda target: etcd.has_low_quota(target, "third control-plane node"),
         "the member runs with the lower quota",
@@ -119,7 +119,7 @@ STORED_CERTIFICATE_ENDING = Fault(
     cause="ExpiresSoon",
     object=f"ConfigMap {HERE}/ending",
     must_fail=("stored-credentials-last",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 VAULT_TOKEN_ENDING = Fault(
     slug="vault_token_ending",
@@ -128,7 +128,7 @@ VAULT_TOKEN_ENDING = Fault(
     cause="ExpiresSoon",
     object=f"Secret {HERE}/{NAME}",
     must_fail=("vault-tokens-last",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 PROVIDER_KEY_ENDING = Fault(
     slug="provider_key_ending",
@@ -190,8 +190,8 @@ METRICS_PUBLISHED = Fault(
     cause="InternalsPublic",
     object="Host {services.test-app.host}",
     must_fail=("internals-not-public",),
-    may_fail=(*_ORDER, "networking/ingress", "only-planned-hosts-public"),
-    shows=Gate(_shows_metrics, "the website serves metrics", bool),
+    may_fail=(*_SECOND_RUN, "networking/ingress", "only-planned-hosts-public"),
+    shows=Gate(_is_serving_metrics, "the website serves metrics", bool),
 )
 ROLE_GRANTED_TO_ALL = Fault(
     slug="role_granted_to_all",
@@ -202,7 +202,7 @@ ROLE_GRANTED_TO_ALL = Fault(
     cause="GrantedToEveryAccount",
     object=f"RoleBinding {HERE}/for-all",
     must_fail=("nothing-granted-to-all",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 POD_MADE_ADMINISTRATOR = Fault(
     slug="pod_made_administrator",
@@ -216,7 +216,7 @@ POD_MADE_ADMINISTRATOR = Fault(
     cause="PodAdministersCluster",
     object="ClusterRoleBinding too-much",
     must_fail=("no-pod-administers",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 VAULT_ROLE_UNBOUND = Fault(
     slug="vault_role_unbound",
@@ -271,7 +271,7 @@ BINDING_ADDED_BY_HAND = Fault(
     cause="SettingAdded",
     object=f"RoleBinding {HERE}/by-hand",
     must_fail=("rbac-as-accepted",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 BACKUP_JOB_DELETED = Fault(
     slug="backup_job_deleted",
@@ -288,5 +288,5 @@ BACKUP_JOB_DELETED = Fault(
     cause="Deleted",
     object="CronJob {services.vault.namespace}/*",
     must_fail=("nothing-lost",),
-    may_fail=(*_ORDER, "platform/backups", "platform/restore_drill", "gitops/*", "objects-ready"),
+    may_fail=(*_SECOND_RUN, "platform/backups", "platform/restore_drill", "gitops/*", "objects-ready"),
 )

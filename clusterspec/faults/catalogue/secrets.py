@@ -16,10 +16,10 @@ _DEPLOYMENTS = kubernetes.beside("gitea", "apps/v1 deployments")
 _VAULT_CHANGE = "vault-change-reaches-pods"
 _STORES = "secret-stores-ready"
 _SYNCED = "external-secrets-synced"
-_ORDER = "bootstrap/second_run"
+_SECOND_RUN = "bootstrap/second_run"
 
 
-def _external_secret(name: str, **spec: Any) -> kubernetes.ObjectAdded:
+def _add_external_secret(name: str, **spec: Any) -> kubernetes.ObjectAdded:
     return kubernetes.ObjectAdded(
         _EXTERNAL_SECRETS,
         {
@@ -38,7 +38,7 @@ VAULT_SERVER_SEALED = Fault(
     cause="vault-sealed",
     object="Pod {services.vault.namespace}/*",
     must_fail=("vault-unsealed", "secrets/vault_resilience"),
-    may_fail=("secrets/vault", _STORES, _SYNCED, _VAULT_CHANGE, "identity/*", _ORDER),
+    may_fail=("secrets/vault", _STORES, _SYNCED, _VAULT_CHANGE, "identity/*", _SECOND_RUN),
 )
 VAULT_SEALED = Fault(
     slug="vault_sealed",
@@ -60,7 +60,7 @@ VAULT_SEALED = Fault(
         "vault-restore",
     ),
     # The third server stays Ready as a standby, and serves the static pages of the UI.
-    may_fail=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _ORDER),
+    may_fail=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _SECOND_RUN),
     shows=symptoms.unsynced("{secret store}", ready=False),
 )
 STORE_UNAUTHENTICATED = Fault(
@@ -79,7 +79,7 @@ STORE_UNAUTHENTICATED = Fault(
         "vault-auth-method[kubernetes]",
         _VAULT_CHANGE,
     ),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
     shows=symptoms.unsynced("{secret store}", ready=False),
 )
 STORE_OF_KV_VERSION_1 = Fault(
@@ -92,12 +92,12 @@ STORE_OF_KV_VERSION_1 = Fault(
     cause="store-kv-version",
     object="ClusterSecretStore *",
     must_fail=(_SYNCED, _VAULT_CHANGE),
-    may_fail=("secrets/external_secrets", _ORDER),
+    may_fail=("secrets/external_secrets", _SECOND_RUN),
     shows=symptoms.unsynced("{secret store}", ready=True, version="v1"),
 )
 SECRET_NOT_IN_VAULT = Fault(
     slug="secret_not_in_vault",
-    kind=_external_secret(
+    kind=_add_external_secret(
         "of-nothing",
         refreshInterval="10s",
         secretStoreRef={"kind": "ClusterSecretStore", "name": "{secret store}"},
@@ -126,14 +126,14 @@ EXTERNAL_SECRETS_ABSENT = Fault(
         _VAULT_CHANGE,
     ),
     # A refresh is overdue after two minutes.
-    may_fail=(_SYNCED, _ORDER, "workloads-have-pods"),
+    may_fail=(_SYNCED, _SECOND_RUN, "workloads-have-pods"),
     shows=symptoms.gone("external-secrets"),
 )
 GENERATOR_ROTATES = Fault(
     slug="generator_rotates",
     kind=Together(
         (
-            _external_secret(
+            _add_external_secret(
                 "regenerated",
                 refreshInterval="5s",
                 dataFrom=[
@@ -191,7 +191,7 @@ GENERATOR_ROTATES = Fault(
         "generated-secrets-stable",
         "no-outdated-generated-secret",
     ),
-    may_fail=("platform/dependencies", "decisions/*", _ORDER),
+    may_fail=("platform/dependencies", "decisions/*", _SECOND_RUN),
     shows=symptoms.drawn("{services.gitea.namespace}", "regenerated", seconds=15),
 )
 RESTARTER_ABSENT = Fault(
@@ -205,7 +205,7 @@ RESTARTER_ABSENT = Fault(
         _VAULT_CHANGE,
         "unchanged-pods-left-alone",
     ),
-    may_fail=(_ORDER, "workloads-have-pods"),
+    may_fail=(_SECOND_RUN, "workloads-have-pods"),
     shows=symptoms.gone("reloader"),
 )
 RESTART_NOT_ASKED = Fault(
@@ -218,7 +218,7 @@ RESTART_NOT_ASKED = Fault(
     cause="secret-change-unheard",
     object="Deployment {services.gitea.namespace}/{services.gitea.workload}",
     must_fail=("vault-users-ask-for-restart",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 SEALING_KEY_RENEWED = Fault(
     slug="sealing_key_renewed",
@@ -227,7 +227,7 @@ SEALING_KEY_RENEWED = Fault(
     cause="sealing-key-renewed",
     object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("controller-serves-layer-00-certificate",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 CLUSTER_SEALING_KEY_REPLACED = Fault(
     slug="cluster_sealing_key_replaced",
@@ -240,7 +240,7 @@ CLUSTER_SEALING_KEY_REPLACED = Fault(
         "controller-serves-layer-00-certificate",
         "sealed-with-layer-00-opens",
     ),
-    may_fail=("secrets/sealed_secrets", _ORDER),
+    may_fail=("secrets/sealed_secrets", _SECOND_RUN),
     # The controller reads its key pairs only when it starts.
     shows=symptoms.runs(_CONTROLLER, secrets.YOUNGER),
 )
@@ -274,7 +274,7 @@ SEALED_SECRETS_ABSENT = Fault(
         "sealed-for-other-key-refused",
         "sealed-for-other-name-refused",
     ),
-    may_fail=(_ORDER, "workloads-have-pods"),
+    may_fail=(_SECOND_RUN, "workloads-have-pods"),
     shows=symptoms.gone("sealed-secrets"),
 )
 SECRET_IN_THE_CLEAR = Fault(
@@ -317,7 +317,7 @@ SECRET_IN_THE_CLEAR = Fault(
 )
 SECRET_NEVER_REFRESHED = Fault(
     slug="secret_never_refreshed",
-    kind=_external_secret(
+    kind=_add_external_secret(
         "copied-once",
         refreshInterval="0",
         secretStoreRef={"kind": "ClusterSecretStore", "name": "{secret store}"},
@@ -327,7 +327,7 @@ SECRET_NEVER_REFRESHED = Fault(
     cause="secret-never-refreshed",
     object="ExternalSecret {services.gitea.namespace}/copied-once",
     must_fail=("external-secrets-refreshed",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 SEALED_VALUE_CHANGED = Fault(
     slug="sealed_value_changed",
@@ -336,5 +336,5 @@ SEALED_VALUE_CHANGED = Fault(
     cause="sealed-value-changed",
     object="Secret *",
     must_fail=("sealed-values-kept", "sealed-secrets-open"),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )

@@ -8,18 +8,18 @@ from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 
-_CLAIMS = kubernetes.beside("storage", "v1 persistentvolumeclaims")
+_PVCS_PATH = kubernetes.beside("storage", "v1 persistentvolumeclaims")
 
 
-def _claim(name: str, **spec: object) -> kubernetes.ObjectAdded:
+def _add_pvc(name: str, **spec: object) -> kubernetes.ObjectAdded:
     spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}, **spec}
     return kubernetes.ObjectAdded(
-        _CLAIMS,
+        _PVCS_PATH,
         {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name}, "spec": spec},
     )
 
 
-def _mounting(name: str, strategy: str, **then: object) -> kubernetes.ObjectAdded:
+def _add_deployment_with_pvc(name: str, strategy: str, **then: object) -> kubernetes.ObjectAdded:
     """Add a single-replica Deployment that mounts the PVC of the same name. then: a patch to apply after rollout."""
     labels = {"app": name}
     container = {
@@ -47,7 +47,7 @@ def _mounting(name: str, strategy: str, **then: object) -> kubernetes.ObjectAdde
     )
 
 
-def _held(name: str) -> tuple[kubernetes.ObjectAdded, ...]:
+def _add_deadlocked_rollout(name: str) -> tuple[kubernetes.ObjectAdded, ...]:
     """Return a Deployment whose rollout hangs: its new pod waits for the volume of the old one."""
     # The lab does not attach volumes, so only ReadWriteOncePod stops two pods on one node from sharing a volume.
     modes = ["ReadWriteOncePod"]
@@ -64,9 +64,9 @@ def _held(name: str) -> tuple[kubernetes.ObjectAdded, ...]:
             "/api/v1/persistentvolumes",
             {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": name}, "spec": volume},
         ),
-        _claim(name, accessModes=modes, storageClassName="", volumeName=name),
+        _add_pvc(name, accessModes=modes, storageClassName="", volumeName=name),
         # With one replica and RollingUpdate, the old pod stays until the new one is Ready.
-        _mounting(
+        _add_deployment_with_pvc(
             name,
             "RollingUpdate",
             spec={"template": {"metadata": {"annotations": {"clusterspec/rolled": "again"}}}},
@@ -105,8 +105,8 @@ PROVISIONER_ABSENT = Fault(
     kind=Together(
         (
             kubernetes.scaled_down("storage"),
-            _claim("waiting"),
-            _mounting("waiting", "Recreate"),
+            _add_pvc("waiting"),
+            _add_deployment_with_pvc("waiting", "Recreate"),
         )
     ),
     says="the storage provisioner has no pod, and a pod waits for its PersistentVolumeClaim",
@@ -122,7 +122,7 @@ PROVISIONER_ABSENT = Fault(
 )
 RWO_ROLLED = Fault(
     slug="rwo_rolled",
-    kind=Together(_held("held")),
+    kind=Together(_add_deadlocked_rollout("held")),
     says="a single-replica Deployment with a ReadWriteOncePod volume has the strategy RollingUpdate",
     cause="rwo-rolling-deadlock",
     object="Deployment {services.storage.namespace}/held",
@@ -134,9 +134,11 @@ CLAIM_DELETED_IN_USE = Fault(
     slug="claim_deleted_in_use",
     kind=Together(
         (
-            _claim("doomed"),
-            _mounting("doomed", "Recreate", metadata={"annotations": {"clusterspec/mounted": "true"}}),
-            kubernetes.DeletionRequested(f"{_CLAIMS}/doomed"),
+            _add_pvc("doomed"),
+            _add_deployment_with_pvc(
+                "doomed", "Recreate", metadata={"annotations": {"clusterspec/mounted": "true"}}
+            ),
+            kubernetes.DeletionRequested(f"{_PVCS_PATH}/doomed"),
         )
     ),
     says="a PVC is Terminating and will be removed as soon as its pod exits",

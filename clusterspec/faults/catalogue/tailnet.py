@@ -20,10 +20,18 @@ _APPROVED, _SERVED = "tailnet-route-approved", "tailnet-route-served"
 _ACCEPTED, _FORWARDS = "tailnet-route-accepted", "tailnet-route-forwards"
 _CONNECTED, _DIRECT = "tailnet-nodes-connected", "tailnet-paths-direct"
 _KEYS, _CERTIFICATE = "tailnet-keys-valid", "tailnet-certificate-valid"
-_BY_API = ("tailnet-one-node-per-machine", _CONNECTED, _APPROVED, _SERVED, _DIRECT, _KEYS, _CERTIFICATE)
-_DARK = (*PUBLIC, "networking/*")
+_NEEDS_CONTROL_API = (
+    "tailnet-one-node-per-machine",
+    _CONNECTED,
+    _APPROVED,
+    _SERVED,
+    _DIRECT,
+    _KEYS,
+    _CERTIFICATE,
+)
+_NEEDS_TUNNEL = (*PUBLIC, "networking/*")
 """Features that may fail when the VPS cannot reach the VIPs."""
-_UNPROBED = {"sysctls": [{"name": "net.ipv4.tcp_mtu_probing", "value": "0"}]}
+_MTU_PROBING_OFF = {"sysctls": [{"name": "net.ipv4.tcp_mtu_probing", "value": "0"}]}
 """Disables MTU probing explicitly, because Cilium 1.20 enables it in pods by default."""
 _TLS = "etc/headscale/tls.crt"
 
@@ -34,7 +42,7 @@ ROUTES_NOT_ACCEPTED = Fault(
     cause="RoutesNotAccepted",
     object=_VPS,
     must_fail=(_ACCEPTED, _FORWARDS),
-    may_fail=_DARK,
+    may_fail=_NEEDS_TUNNEL,
     alone=True,
     variant=_VARIANT,
 )
@@ -76,7 +84,7 @@ ROUTER_KEY_EXPIRED = Fault(
     cause="KeyExpired",
     object=_ANY_NODE,
     must_fail=(_KEYS,),
-    may_fail=_DARK,
+    may_fail=_NEEDS_TUNNEL,
     alone=True,
     variant=_VARIANT,
 )
@@ -107,7 +115,7 @@ ROUTERS_STOPPED = Fault(
     cause="RouteNotServed",
     object="Tailnet route {routes.advertised}",
     must_fail=(_SERVED,),
-    may_fail=_DARK,
+    may_fail=_NEEDS_TUNNEL,
     shows=found_by(Survey.holder, "RouteNotServed"),
     alone=True,
     variant=_VARIANT,
@@ -118,7 +126,7 @@ CONTROL_SERVER_STOPPED = Fault(
     says="the control server of the tailnet is stopped",
     cause="ControlUnreachable",
     object=CONTROL,
-    must_fail=_BY_API,
+    must_fail=_NEEDS_CONTROL_API,
     may_fail=("networking/tailnet_resilience",),
     variant=_VARIANT,
 )
@@ -138,9 +146,9 @@ CONTROL_CERTIFICATE_EXPIRED = Fault(
     says="the certificate of the control server has expired",
     cause="CertificateNotTrusted",
     object=CONTROL,
-    must_fail=_BY_API,
+    must_fail=_NEEDS_CONTROL_API,
     # Clients still connect, but not to the relay: if the restart moves the route, the VPS finds no path to it.
-    may_fail=_DARK,
+    may_fail=_NEEDS_TUNNEL,
     alone=True,
     variant=_VARIANT,
 )
@@ -170,7 +178,7 @@ POLICY_WITHOUT_ROUTE = Fault(
     cause="RouteNotReceived",
     object=_VPS,
     must_fail=(_ACCEPTED, _FORWARDS),
-    may_fail=_DARK,
+    may_fail=_NEEDS_TUNNEL,
     shows=found_by(Survey.acceptance, "RouteNotReceived"),
     alone=True,
     variant=_VARIANT,
@@ -201,7 +209,7 @@ FORWARDING_REJECTED = Fault(
     cause="RouterNotForwarding",
     object=_ANY_NODE,
     must_fail=(_FORWARDS,),
-    may_fail=_DARK,
+    may_fail=_NEEDS_TUNNEL,
     alone=True,
     variant=_VARIANT,
 )
@@ -223,8 +231,8 @@ ROUTER_LOSS_SILENT = Fault(
     slug="router_loss_silent",
     kind=Together(
         tuple(
-            network.NetworkChanged("gateway", f"iptables filter {packets} -j DROP")
-            for packets in (
+            network.NetworkChanged("gateway", f"iptables filter {rule} -j DROP")
+            for rule in (
                 "FORWARD -p tcp --dport 8080 --tcp-flags FIN FIN",
                 "FORWARD -p tcp --dport 8080 --tcp-flags RST RST",
                 "OUTPUT -p icmp -d {vantages.vps.address}",
@@ -248,7 +256,7 @@ TUNNEL_BLACKHOLED = Fault(
             # The patch also replaces the pod, which clears the cached path MTU.
             kubernetes.ObjectChanged(
                 kubernetes.workload("powerdns"),
-                {"spec": {"template": {"spec": {"securityContext": _UNPROBED}}}},
+                {"spec": {"template": {"spec": {"securityContext": _MTU_PROBING_OFF}}}},
             ),
         )
     ),

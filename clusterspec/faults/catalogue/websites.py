@@ -10,12 +10,12 @@ from clusterspec.faults.kinds.patches import EACH, Also
 
 _NGINX = "nginx.ingress.kubernetes.io"
 _HOST = "{services.test-app.host}"
-_AGAIN = "bootstrap/second_run"
+_SECOND_RUN = "bootstrap/second_run"
 _REFUSES_SLASH = "--entrypoints.websecure.http.encodedcharacters.allowencodedslash=false"
 _WITHOUT_UPGRADE = {"type": "RequestHeaderModifier", "requestHeaderModifier": {"remove": ["Upgrade"]}}
 
 
-def _annotated(service: str, annotations: dict[str, str]) -> kubernetes.ObjectChanged:
+def _annotate_ingresses(service: str, annotations: dict[str, str]) -> kubernetes.ObjectChanged:
     ingresses = kubernetes.beside(service, "networking.k8s.io/v1 ingresses/*")
     return kubernetes.ObjectChanged(ingresses, {"metadata": {"annotations": annotations}})
 
@@ -49,17 +49,19 @@ ENCODED_SLASH_REFUSED = Fault(
     cause="EncodedPathRefused",
     object="Deployment {services.ingress.namespace}/{services.ingress.workload}",
     must_fail=("proxy-passes-encoded-paths",),
-    may_fail=(_AGAIN, "identity/*", "platform/*"),
+    may_fail=(_SECOND_RUN, "identity/*", "platform/*"),
 )
 PHOTOS_REFUSED = Fault(
     slug="photos_refused",
     # Traefik, the lab's ingress controller, has a limit only where it buffers requests.
-    kind=_annotated("vault", {f"{_NGINX}/proxy-body-size": "1m", f"{_NGINX}/proxy-request-buffering": "on"}),
+    kind=_annotate_ingresses(
+        "vault", {f"{_NGINX}/proxy-body-size": "1m", f"{_NGINX}/proxy-request-buffering": "on"}
+    ),
     says="an Ingress limits requests to 1 MB for a website that has no upload size in the inventory",
     cause="UploadRefused",
     object="Ingress {services.vault.namespace}/*",
     must_fail=("proxy-passes-uploads",),
-    may_fail=(_AGAIN,),
+    may_fail=(_SECOND_RUN,),
 )
 LOGIN_CHECK_ADMITS_ALL = Fault(
     slug="login_check_admits_all",
@@ -77,12 +79,14 @@ LOGIN_CHECK_ADMITS_ALL = Fault(
 )
 PRIVATE_LIST_ADMITS_INTERNET = Fault(
     slug="private_list_admits_internet",
-    kind=_annotated("flux-receiver", {f"{_NGINX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}),
+    kind=_annotate_ingresses(
+        "flux-receiver", {f"{_NGINX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}
+    ),
     says="a website allows only private addresses, but all traffic through the VPS appears to come from one",
     cause="InternalHostPublic",
     object="Ingress {services.flux-receiver.namespace}/*",
     must_fail=("internal-hosts-not-public",),
-    may_fail=(_AGAIN, "ingress-without-address-filter"),
+    may_fail=(_SECOND_RUN, "ingress-without-address-filter"),
 )
 UPGRADE_HEADER_REMOVED = Fault(
     slug="upgrade_header_removed",

@@ -10,20 +10,20 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.certificates import made
 
-_ENDING = b64encode(made(["absent.clusterspec.invalid"], by="an authority", days=3)[0]).decode()
-_ORDER = "bootstrap/second_run"
+_EXPIRING_CA = b64encode(made(["absent.clusterspec.invalid"], by="an authority", days=3)[0]).decode()
+_SECOND_RUN = "bootstrap/second_run"
 _ADMITTED = "next-pods-admitted"
-_WAITS: dict[str, Any] = {
+_IDLE_CONTAINER: dict[str, Any] = {
     "name": "waiting",
     "imagePullPolicy": "IfNotPresent",
     "command": ["sleep", "infinity"],
 }
 
 
-def _webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
+def _add_webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
     """Return a fault kind that adds a validating webhook whose Service does not exist."""
     service = {"namespace": "{services.gitea.namespace}", "name": "absent"}
-    complete = {
+    webhook_spec = {
         "name": f"{name}.clusterspec.invalid",
         "admissionReviewVersions": ["v1"],
         "sideEffects": "None",
@@ -37,7 +37,7 @@ def _webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
             "apiVersion": "admissionregistration.k8s.io/v1",
             "kind": "ValidatingWebhookConfiguration",
             "metadata": {"name": f"clusterspec-fault-{name}"},
-            "webhooks": [complete],
+            "webhooks": [webhook_spec],
         },
     )
 
@@ -46,7 +46,7 @@ ROLLOUT_STUCK = Fault(
     slug="rollout_stuck",
     kind=kubernetes.ObjectAdded(
         kubernetes.beside("test-app", "apps/v1 deployments"),
-        kubernetes.unstarted("never-updated", _WAITS, replicas=1),
+        kubernetes.unstarted("never-updated", _IDLE_CONTAINER, replicas=1),
         then={"spec": {"template": {"spec": {"nodeSelector": {"clusterspec/fault": "nowhere"}}}}},
     ),
     says="the new pod of a Deployment never runs, and the old one keeps serving",
@@ -57,7 +57,7 @@ ROLLOUT_STUCK = Fault(
         symptoms.unscheduled("{services.test-app.namespace}", "never-updated"),
     ),
     must_fail=("rollouts-finished",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 ROLLOUT_PAUSED = Fault(
     slug="rollout_paused",
@@ -66,18 +66,18 @@ ROLLOUT_PAUSED = Fault(
     cause="rollout-paused",
     object="Deployment {services.reloader.namespace}/{services.reloader.workload}",
     must_fail=("rollouts-finished",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 WORKLOAD_IDLE = Fault(
     slug="workload_idle",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("gitea", "apps/v1 deployments"), kubernetes.unstarted("forgotten", _WAITS)
+        kubernetes.beside("gitea", "apps/v1 deployments"), kubernetes.unstarted("forgotten", _IDLE_CONTAINER)
     ),
     says="a Deployment is scaled to 0",
     cause="workload-scaled-to-zero",
     object="Deployment {services.gitea.namespace}/forgotten",
     must_fail=("workloads-have-pods",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
     harmless=True,
 )
 QUOTA_EXHAUSTED = Fault(
@@ -95,11 +95,11 @@ QUOTA_EXHAUSTED = Fault(
     cause="QuotaExceeded",
     object="ResourceQuota {services.gitea.namespace}/outgrown",
     must_fail=(_ADMITTED,),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 ADMISSION_WEBHOOK_DEAD = Fault(
     slug="admission_webhook_dead",
-    kind=_webhook(
+    kind=_add_webhook(
         "pods",
         failurePolicy="Fail",
         rules=[{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}],
@@ -109,7 +109,7 @@ ADMISSION_WEBHOOK_DEAD = Fault(
     cause="NextPodRefused",
     object="ValidatingWebhookConfiguration clusterspec-fault-pods",
     must_fail=(_ADMITTED,),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 BUDGET_TOO_STRICT = Fault(
     slug="budget_too_strict",
@@ -126,7 +126,7 @@ BUDGET_TOO_STRICT = Fault(
     cause="budget-blocks-drain",
     object="PodDisruptionBudget {services.test-app.namespace}/never-any",
     must_fail=("budgets-allow-eviction", "evictions-safe"),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 AGGREGATED_API_DEAD = Fault(
     slug="aggregated_api_dead",
@@ -156,7 +156,7 @@ AGGREGATED_API_DEAD = Fault(
 )
 WEBHOOK_AUTHORITY_ENDING = Fault(
     slug="webhook_authority_ending",
-    kind=_webhook(
+    kind=_add_webhook(
         "nothing",
         failurePolicy="Ignore",
         rules=[
@@ -167,13 +167,13 @@ WEBHOOK_AUTHORITY_ENDING = Fault(
                 "operations": ["CREATE"],
             }
         ],
-        clientConfig={"caBundle": _ENDING},
+        clientConfig={"caBundle": _EXPIRING_CA},
     ),
     says="a webhook's CA expires in three days",
     cause="cluster-certificate-ending",
     object="Certificate of nothing.clusterspec.invalid",
     must_fail=("cluster-certificates-valid[the webhooks' authorities]",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
     harmless=True,
 )
 MEMORY_LIMIT_REACHED = Fault(
@@ -189,7 +189,7 @@ MEMORY_LIMIT_REACHED = Fault(
                 "volumes": [{"name": "once", "emptyDir": {}}],
                 "containers": [
                     {
-                        **_WAITS,
+                        **_IDLE_CONTAINER,
                         "image": "{image}",
                         # On the first start only, tail buffers an endless line until the container is OOMKilled.
                         "command": [
