@@ -11,7 +11,7 @@ from clusterspec.faults.kinds.together import Together
 _KEYCLOAK = kubernetes.workload("identity")
 _GITEA = kubernetes.workload("gitea")
 _INTERNAL_HOSTNAME = "identity.{services.identity.namespace}.svc.cluster.local"
-_CLIENT_SECRET_NAME = "{credentials.gitea-client.kubernetes_secret.name}"
+_GITEA_CREDENTIAL = "{credentials.gitea-client.kubernetes_secret.name}"
 _PROVIDER = ("identity/identity_provider", "identity/codes")
 _REACHED, _FOREIGN, _KEYS = "logins-reach-provider", "foreign-redirect-refused", "provider-serves-keys"
 _TEST_ACCOUNT_LOGIN = "test-account-arrives"
@@ -171,8 +171,8 @@ ISSUER_INTERNAL = Fault(
 GITEA_BEFORE_ITS_SECRET = Fault(
     slug="gitea_before_its_secret",
     kind=kubernetes.ObjectRemoved(
-        f"{kubernetes.beside('gitea', 'external-secrets.io/v1beta1 externalsecrets')}/{_CLIENT_SECRET_NAME}",
-        made=f"{kubernetes.beside('gitea', 'v1 secrets')}/{_CLIENT_SECRET_NAME}",
+        f"{kubernetes.beside('gitea', 'external-secrets.io/v1beta1 externalsecrets')}/{_GITEA_CREDENTIAL}",
+        made=f"{kubernetes.beside('gitea', 'v1 secrets')}/{_GITEA_CREDENTIAL}",
         rolls=_GITEA,
     ),
     says="Gitea starts before its client secret exists",

@@ -2,8 +2,8 @@
 
     python intercepting_proxy.py LISTEN PORT SERVER LINGER
 
-It accepts DNS over TCP at LISTEN:PORT and forwards each connection to SERVER:53. If a response has a second message, the
-proxy forwards neither that nor any later one, and closes the connection after LINGER seconds. It needs only the
+It accepts DNS over TCP at LISTEN:PORT and forwards each connection to SERVER:53. If a response has more messages, the
+proxy drops them and closes the connection after LINGER seconds. It needs only the
 standard library, so it starts with any Python.
 """
 
