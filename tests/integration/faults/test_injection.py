@@ -70,7 +70,7 @@ def test_a_leftover_that_cannot_be_mended_is_said_in_words_and_kept(
     shutil.copytree(left / "known", tmp_path, dirs_exist_ok=True)
     kind = Recording(broken=True, mend_fails=1000)
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
-    with pytest.raises(CannotInject, match=r"could not be mended[\s\S]*clusterspec lab down"):
+    with pytest.raises(CannotInject, match=r"could not be reverted[\s\S]*clusterspec lab down"):
         revert_leftovers(target(), tmp_path)
     assert (tmp_path / "something_broken.json").exists()
 

@@ -585,7 +585,7 @@ def test_the_memo_holds_no_secret(world: World, kind: Kind) -> None:
         (kubernetes.scaled_down("unheard-of"), "the inventory has no services.unheard-of"),
         (kubernetes.ObjectAdded(APPS, deployment("app")), "exists already"),
         (secrets.SecretOverwritten(f"{CORE}/secrets/none", "key"), "does not exist"),
-        (certificates.UntrustedCertificate("gitea"), "no Certificate in gitea"),
+        (certificates.UntrustedCertificate("gitea"), "no Certificate in namespace gitea"),
         (files.FileMade(files.LAYER_00, "none", _again), "layer 00 has no none"),
         (identity.ProviderChanged("client unknown", {}), r"no \[relying_parties.unknown\]"),
     ],

@@ -126,7 +126,7 @@ def test_the_same_fault_twice_is_refused(tmp_path: Path) -> None:
     outer, inner = Recording(), Recording()
     with injected(fault(outer), target(), tmp_path):
         with (
-            pytest.raises(CannotInject, match="is in the target already"),
+            pytest.raises(CannotInject, match="is already injected"),
             injected(fault(inner), target(), tmp_path),
         ):
             pytest.fail("it is there twice")
@@ -143,7 +143,7 @@ def test_what_somebody_looks_after_is_left_alone(tmp_path: Path, monkeypatch: py
 
 
 def test_a_slug_cannot_lead_out_of_the_folder(tmp_path: Path) -> None:
-    with pytest.raises(ValueError, match="not a valid name of a fault"), journal.entry(tmp_path, "../x", {}):
+    with pytest.raises(ValueError, match="not a valid fault name"), journal.entry(tmp_path, "../x", {}):
         pass
     assert list(tmp_path.iterdir()) == []
 

@@ -104,7 +104,7 @@ def test_the_control_server_is_stopped_only_if_the_inventory_names_its_service(l
 
 @pytest.mark.parametrize("slug", ["router_key_expired", "router_joined_twice", "own_route_accepted"])
 def test_what_only_a_lab_can_restore_is_refused_elsewhere(live, slug):
-    assert FAULTS[slug].kind.available(owners(live)) == "its machines are not a lab of this machine"
+    assert FAULTS[slug].kind.available(owners(live)) == "the target is not a local lab"
     assert "[tailnet]" in str(FAULTS[slug].kind.available(target()))
 
 
