@@ -1,4 +1,4 @@
-"""The hosts of a fault: "first worker", "every control-plane node", "vps"."""
+"""Resolve host selectors such as "first worker", "every control-plane node" or "vps"."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ OUTSIDE = ("gateway", "vps", "internet", "parent", "workstation")
 """The hosts of a lab outside the cluster."""
 
 
-def select(target: Target, which: str) -> tuple[str, ...]:
-    """Return the names of these hosts.
+def select(target: Target, selector: str) -> tuple[str, ...]:
+    """Return the names of the hosts that match a selector.
 
     Raises:
         LookupError: the target has no such host.
@@ -19,10 +19,10 @@ def select(target: Target, which: str) -> tuple[str, ...]:
     """
     control_plane = tuple(node.name for node in target.inventory.controlplanes)
     workers = tuple(node.name for node in target.inventory.workers)
-    if which in OUTSIDE:
-        return (which,)
+    if selector in OUTSIDE:
+        return (selector,)
     groups = {"control-plane node": control_plane, "worker": workers, "node": (*control_plane, *workers)}
-    ordinal, _, role = which.partition(" ")
+    ordinal, _, role = selector.partition(" ")
     group = groups.get(role, ())
     if ordinal == "every" and group:
         return group
@@ -30,19 +30,19 @@ def select(target: Target, which: str) -> tuple[str, ...]:
         return (group[-1],)
     if ordinal in _ORDINALS and _ORDINALS.index(ordinal) < len(group):
         return (group[_ORDINALS.index(ordinal)],)
-    raise LookupError(f"{target.name} has no host {which!r}")
+    raise LookupError(f"{target.name} has no host {selector!r}")
 
 
-def one(target: Target, which: str) -> str:
-    """Return the name of one host. Raises LookupError if there are several."""
-    names = select(target, which)
+def one(target: Target, selector: str) -> str:
+    """Return the name of the single host that matches a selector. Raises LookupError otherwise."""
+    names = select(target, selector)
     if len(names) != 1:
-        raise LookupError(f"{which!r} means {len(names)} hosts, not one")
+        raise LookupError(f"{selector!r} means {len(names)} hosts, not one")
     return names[0]
 
 
 def address(target: Target, name: str) -> str:
-    """Return the planned address of a node. Raises LookupError for other hosts."""
+    """Return a node's address from the inventory. Raises LookupError if the host is not a node."""
     for node in target.inventory.nodes:
         if node.name == name:
             return str(node.address)
@@ -50,7 +50,7 @@ def address(target: Target, name: str) -> str:
 
 
 def vip_holder(target: Target) -> str:
-    """Return the control-plane node that holds the API VIP. Raises LookupError if it is not exactly one."""
+    """Return the control-plane node that holds the API VIP. Raises LookupError unless exactly one does."""
     vip = f" {target.inventory.vips.api}/"
     holders = [
         node.name

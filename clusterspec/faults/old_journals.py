@@ -1,4 +1,4 @@
-"""Former names of faults, and the former memos of changed objects, which a journal may still contain."""
+"""Migrate the fault names and saved state in journals written by earlier releases."""
 
 from __future__ import annotations
 
@@ -12,25 +12,30 @@ SLUGS: Mapping[str, str] = {"soa_of_nobody": "soa_mname_unknown"}
 
 
 def is_former(memo: SavedState) -> bool:
-    """Whether no kind of today has written this memo."""
+    """Return whether the saved state uses a legacy format."""
     return any(map(is_former, memo["parts"])) if "parts" in memo else "was" not in memo
 
 
 def translated(memo: SavedState) -> tuple[Kind, SavedState] | None:
-    """Return a kind and a memo that undo what a former memo describes; None if that is more than objects of the API."""
+    """Convert legacy saved state to a fault kind and state that revert the same change.
+
+    Return None if the change involves anything other than Kubernetes objects.
+    """
     match memo:
         case {"parts": former}:
-            parts = [found for each in former if (found := translated(each))]
+            parts = [migrated for part_state in former if (migrated := translated(part_state))]
             if len(parts) == len(former):
-                return Together(tuple(kind for kind, _ in parts)), {"parts": [each for _, each in parts]}
+                return Together(tuple(kind for kind, _ in parts)), {
+                    "parts": [part_state for _, part_state in parts]
+                }
         case {"path": str(path), "restore": restore}:
             return ObjectChanged(path, {}), {"was": {path: {"restore": restore}}, "held": []}
         case {"path": str(path), "original": original}:
             restore = {key: value for key, value in original.items() if key != "status"}
-            was = {"restore": restore, "original": original}
-            return ObjectChanged(path, {}, anew=True), {"was": {path: was}, "held": []}
+            saved = {"restore": restore, "original": original}
+            return ObjectChanged(path, {}, anew=True), {"was": {path: saved}, "held": []}
         case {"path": str(path)} if path.startswith(("/api/", "/apis/")) and "/secrets/" not in path:
-            # For a Secret, the same memo stands for one that was overwritten.
+            # Secrets are excluded: the legacy format cannot distinguish an added Secret from an overwritten one.
             return ObjectAdded(path.rpartition("/")[0], {}), {"was": {path: None}, "held": []}
         case _:
             pass

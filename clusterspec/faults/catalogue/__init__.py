@@ -1,10 +1,10 @@
-"""The faults, by the chapter that they break; `clusterspec faults list` lists them.
+"""The fault catalogue, grouped by category. Run `clusterspec faults list` to see all faults.
 
-Every constant of type Fault in a module of this package is found.
+Every `Fault` constant in a module of this package is discovered automatically.
 
-The lab cannot have a node with a wrong clock: its hosts share the clock of their machine. Every fault that makes a node
-unreachable turns the comparison of the clocks red, libfaketime shifts the clock of the identity provider's pod, and the
-incident node-clock-off reads every node's clock.
+No fault skews a node's clock, because lab nodes share the host's clock. Instead, every fault that makes a node
+unreachable fails the clock comparison, libfaketime shifts the clock in the identity provider's pod, and the known
+issue node-clock-off reads every node's clock.
 """
 
 from __future__ import annotations
@@ -18,34 +18,38 @@ from clusterspec.faults.fault import Fault
 
 
 def discover() -> Mapping[str, Fault]:
-    """Return all faults of the catalogue by their slugs, sorted.
+    """Return all faults in the catalogue, keyed and sorted by slug.
 
     Raises:
         ValueError: two faults have the same slug.
 
     """
-    found: dict[str, Fault] = {}
-    for fault in _constants():
-        if fault.slug in found:
+    faults: dict[str, Fault] = {}
+    for fault in _iter_faults():
+        if fault.slug in faults:
             raise ValueError(f"two faults are called {fault.slug!r}")
-        found[fault.slug] = fault
-    return dict(sorted(found.items()))
+        faults[fault.slug] = fault
+    return dict(sorted(faults.items()))
 
 
 def relation() -> Mapping[str, tuple[str, ...]]:
-    """Return the patterns of scenarios that may fail, by the slug of the cause."""
-    found: dict[str, tuple[str, ...]] = {}
+    """Map each root cause to the patterns of the scenarios that it can make fail."""
+    patterns_by_cause: dict[str, tuple[str, ...]] = {}
     for fault in discover().values():
-        found[fault.cause] = (*found.get(fault.cause, ()), *fault.must_fail, *fault.may_fail)
-    return found
+        patterns_by_cause[fault.cause] = (
+            *patterns_by_cause.get(fault.cause, ()),
+            *fault.must_fail,
+            *fault.may_fail,
+        )
+    return patterns_by_cause
 
 
 def causes(scenario: Name) -> tuple[str, ...]:
-    """Return the causes of the faults with which a scenario must fail."""
-    return tuple(dict.fromkeys(each.cause for each in discover().values() if each.turns(scenario)))
+    """Return the root causes of all faults that must make a scenario fail."""
+    return tuple(dict.fromkeys(fault.cause for fault in discover().values() if fault.turns(scenario)))
 
 
-def _constants() -> Iterator[Fault]:
-    for module in sorted(pkgutil.iter_modules(__path__), key=lambda each: each.name):
-        held = vars(importlib.import_module(f"{__name__}.{module.name}"))
-        yield from (value for value in held.values() if isinstance(value, Fault))
+def _iter_faults() -> Iterator[Fault]:
+    for module in sorted(pkgutil.iter_modules(__path__), key=lambda module_info: module_info.name):
+        module_globals = vars(importlib.import_module(f"{__name__}.{module.name}"))
+        yield from (value for value in module_globals.values() if isinstance(value, Fault))

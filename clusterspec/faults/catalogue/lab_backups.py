@@ -1,4 +1,4 @@
-"""Faults of the backups that really run in the lab: restic for Gitea's volume, and a dump of PowerDNS' database."""
+"""Faults in the lab's real backups: a restic backup of Gitea's volume and a PowerDNS database dump."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from clusterspec.faults.kinds.together import Together
 
 _GITEA = f"{kubernetes.beside('gitea', 'batch/v1 cronjobs')}/gitea-backup"
 _POWERDNS = f"{kubernetes.beside('powerdns', 'batch/v1 cronjobs')}/powerdns-backup"
-_OF_GITEA = "CronJob {services.gitea.namespace}/gitea-backup"
-_OF_POWERDNS = "CronJob {services.powerdns.namespace}/powerdns-backup"
+_GITEA_CRON_JOB = "CronJob {services.gitea.namespace}/gitea-backup"
+_POWERDNS_CRON_JOB = "CronJob {services.powerdns.namespace}/powerdns-backup"
 _SECOND_RUN = "bootstrap/second_run"
 
 BACKUP_SCHEDULE_STOPPED = Fault(
@@ -21,9 +21,9 @@ BACKUP_SCHEDULE_STOPPED = Fault(
             backups.LastStartBackdated(_GITEA, days=40),
         )
     ),
-    says="the CronJob of Gitea's backup has a deadline that its controller cannot keep, and last started 40 days ago",
+    says="the Gitea backup CronJob has an impossible starting deadline and last ran 40 days ago",
     cause="ScheduleMissed",
-    object=_OF_GITEA,
+    object=_GITEA_CRON_JOB,
     must_fail=("backups-work",),
     may_fail=(_SECOND_RUN,),
 )
@@ -37,9 +37,9 @@ _WITHOUT_DATA = {
 BACKUP_OF_EMPTY_FOLDER = Fault(
     slug="backup_of_empty_folder",
     kind=Together((backups.RepositoryKept(_GITEA), backups.BackupRun(_GITEA, _WITHOUT_DATA))),
-    says="the last backup of Gitea has copied an empty folder, and succeeded",
+    says="the last Gitea backup succeeded but copied an empty directory",
     cause="BackupEmpty",
-    object=_OF_GITEA,
+    object=_GITEA_CRON_JOB,
     must_fail=("gitea-restore",),
     may_fail=(_SECOND_RUN,),
 )
@@ -52,41 +52,41 @@ REPOSITORY_PASSWORD_CHANGED = Fault(
             backups.BackupRun(_GITEA, {"containers": {EACH: {"command": ["/bin/sh", "-c", _CHANGE_KEY]}}}),
         )
     ),
-    says="the repository of Gitea's backups has another password than its Secret",
+    says="the password of the Gitea backup repository does not match its Secret",
     cause="RepositoryPasswordWrong",
-    object=_OF_GITEA,
+    object=_GITEA_CRON_JOB,
     must_fail=("gitea-restore",),
     may_fail=(_SECOND_RUN,),
 )
 BACKUP_PACK_DAMAGED = Fault(
     slug="backup_pack_damaged",
     kind=backups.PacksDamaged(_POWERDNS),
-    says="a bit has flipped in the packs of the repository of PowerDNS' dumps",
+    says="every pack in the PowerDNS backup repository has a flipped bit",
     cause="BackupDamaged",
-    object=_OF_POWERDNS,
+    object=_POWERDNS_CRON_JOB,
     must_fail=("powerdns-restore",),
 )
-_CUT = TextReplaced(((" >/dump/", " | head -n 100 >/dump/"),))
+_TRUNCATE_DUMP = TextReplaced(((" >/dump/", " | head -n 100 >/dump/"),))
 DUMP_CUT_SHORT = Fault(
     slug="dump_cut_short",
     kind=Together(
         (
             backups.RepositoryKept(_POWERDNS),
-            backups.BackupRun(_POWERDNS, {"initContainers": {EACH: {"command": _CUT}}}),
+            backups.BackupRun(_POWERDNS, {"initContainers": {EACH: {"command": _TRUNCATE_DUMP}}}),
         )
     ),
-    says="the last dump of PowerDNS' database ends after 100 lines, and its Job has succeeded",
+    says="the last PowerDNS database dump is truncated after 100 lines, but its Job succeeded",
     cause="DumpTruncated",
-    object=_OF_POWERDNS,
+    object=_POWERDNS_CRON_JOB,
     must_fail=("powerdns-restore",),
     may_fail=(_SECOND_RUN,),
 )
-_NEW_CLAIM = {
+_NEW_PVC = {
     "apiVersion": "v1",
     "kind": "PersistentVolumeClaim",
     "metadata": {"name": "gitea-moved"},
     "spec": {
-        # This class deletes the volume with its claim.
+        # This StorageClass deletes the volume together with its PVC.
         "storageClassName": "{storage.moving_class_name}",
         "accessModes": ["ReadWriteOnce"],
         "resources": {"requests": {"storage": "1Gi"}},
@@ -97,7 +97,7 @@ CLAIM_REPLACED_UNDER_BACKUP = Fault(
     slug="claim_replaced_under_backup",
     kind=Together(
         (
-            kubernetes.ObjectAdded(kubernetes.beside("gitea", "v1 persistentvolumeclaims"), _NEW_CLAIM),
+            kubernetes.ObjectAdded(kubernetes.beside("gitea", "v1 persistentvolumeclaims"), _NEW_PVC),
             kubernetes.ObjectChanged(
                 kubernetes.workload("gitea"),
                 {"spec": {"template": {"spec": {"volumes": _NEW_VOLUME}}}},
@@ -105,18 +105,18 @@ CLAIM_REPLACED_UNDER_BACKUP = Fault(
             ),
         )
     ),
-    says="Gitea has moved to a new claim, and its backup still copies the old one",
+    says="Gitea has moved to a new PVC, but its backup still copies the old one",
     cause="BackupSourceReplaced",
-    object=_OF_GITEA,
+    object=_GITEA_CRON_JOB,
     must_fail=("backups-work",),
     may_fail=(_SECOND_RUN, "gitea-restore"),
 )
 BACKUP_STORE_FULL = Fault(
     slug="backup_store_full",
     kind=Together((backups.StoreFilled(_POWERDNS), backups.BackupRun(_POWERDNS, fails=True))),
-    says="the store of PowerDNS' dumps is full, and the last backup has failed",
+    says="the PowerDNS backup store is full, and the last backup failed",
     cause="JobFailed",
-    object=_OF_POWERDNS,
+    object=_POWERDNS_CRON_JOB,
     must_fail=("backups-work",),
     may_fail=(_SECOND_RUN,),
 )

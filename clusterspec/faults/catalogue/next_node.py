@@ -1,6 +1,6 @@
-"""Faults that make it unsafe to take the next node.
+"""Faults that make it unsafe to take down the next node during maintenance.
 
-The lab runs neither Longhorn nor Velero, and has one version of Kubernetes: these objects stand in for theirs.
+The lab runs neither Longhorn nor Velero and has only one Kubernetes version, so those objects are simulated.
 """
 
 from __future__ import annotations
@@ -10,11 +10,11 @@ from clusterspec.faults.kinds import kubernetes, samples
 from clusterspec.faults.kinds.samples import HERE
 from clusterspec.faults.kinds.together import Together
 
-_ORDER = ("bootstrap/second_run",)
+_SECOND_RUN = ("bootstrap/second_run",)
 
 
-def _changed_under_its_pod(name: str, pod: dict[str, object]) -> kubernetes.ObjectAdded:
-    """Return a Deployment whose pod runs, while its next one would have these settings."""
+def _add_outdated_deployment(name: str, pod: dict[str, object]) -> kubernetes.ObjectAdded:
+    """Add a Deployment, then pause it and patch its template, so that the running pod is unchanged."""
     deployment = samples.deployment(name, 1)
     patch = {"spec": {"paused": True, "template": {"spec": pod}}}
     return kubernetes.ObjectAdded(deployment.collection, deployment.manifest, then=patch)
@@ -22,26 +22,26 @@ def _changed_under_its_pod(name: str, pod: dict[str, object]) -> kubernetes.Obje
 
 RUNNING_POD_LACKS_CONFIG = Fault(
     slug="running_pod_lacks_config",
-    kind=_changed_under_its_pod(
+    kind=_add_outdated_deployment(
         "lacks-settings",
         {"containers": [{**samples.WAITS, "envFrom": [{"configMapRef": {"name": "deleted"}}]}]},
     ),
-    says="the successor of a running pod needs a ConfigMap that does not exist",
+    says="the replacement for a running pod needs a ConfigMap that does not exist",
     cause="NotFound",
     object=f"ConfigMap {HERE}/deleted",
     must_fail=("moved-pods-start",),
-    may_fail=(*_ORDER, "rollouts-finished"),
+    may_fail=(*_SECOND_RUN, "rollouts-finished"),
 )
 RUNNING_IMAGE_WITHDRAWN = Fault(
     slug="running_image_withdrawn",
-    kind=_changed_under_its_pod(
+    kind=_add_outdated_deployment(
         "lacks-next-image", {"containers": [{**samples.WAITS, "image": "{mirrored registry}/withdrawn:1"}]}
     ),
-    says="the registry does not have the image for the successor of a running pod",
+    says="the replacement for a running pod needs an image that is not in the registry",
     cause="ImageNotFound",
     object=f"Deployment {HERE}/lacks-next-image",
     must_fail=("moved-images-pullable",),
-    may_fail=(*_ORDER, "rollouts-finished"),
+    may_fail=(*_SECOND_RUN, "rollouts-finished"),
 )
 VOLUME_DEGRADED = Fault(
     slug="volume_degraded",
@@ -53,18 +53,18 @@ VOLUME_DEGRADED = Fault(
             status={"state": "attached", "robustness": "degraded"},
         )
     ),
-    says="a volume of Longhorn lacks a replica",
+    says="a Longhorn volume is missing a replica",
     cause="StorageDegraded",
     object=f"Volume {HERE}/degraded",
     must_fail=("storage-not-degraded",),
-    may_fail=(*_ORDER, "custom-resources-ready"),
+    may_fail=(*_SECOND_RUN, "custom-resources-ready"),
 )
 BACKUP_RUNNING = Fault(
     slug="backup_running",
     kind=Together(
         samples.custom_resource("velero.io/v1", "Backup", "running", status={"phase": "InProgress"})
     ),
-    says="a backup of Velero is in progress",
+    says="a Velero backup is in progress",
     cause="BackupRunning",
     object=f"Backup {HERE}/running",
     must_fail=("no-backup-running",),
@@ -85,11 +85,11 @@ API_SERVER_BEHIND = Fault(
             },
         },
     ),
-    says="the pod of an API server is older than the kubelets",
+    says="an API server pod has an older version than the kubelets",
     cause="VersionSkew",
     object="Node *",
     must_fail=("versions-compatible",),
-    may_fail=_ORDER,
+    may_fail=_SECOND_RUN,
 )
 WEBHOOK_WITHOUT_POD = Fault(
     slug="webhook_without_pod",
@@ -119,9 +119,9 @@ WEBHOOK_WITHOUT_POD = Fault(
             }
         ],
     ),
-    says="the program behind a webhook for Matrix' pods is uninstalled",
+    says="the backend of an admission webhook for Matrix pods has been uninstalled",
     cause="NotFound",
     object=f"Service {HERE}/uninstalled",
     must_fail=("moved-pods-admitted",),
-    may_fail=(*_ORDER, "next-pods-admitted"),
+    may_fail=(*_SECOND_RUN, "next-pods-admitted"),
 )

@@ -1,4 +1,4 @@
-"""Faults of the registry cache, the backups and the start order."""
+"""Faults in the registry cache, backups and startup order."""
 
 from __future__ import annotations
 
@@ -12,16 +12,16 @@ from clusterspec.faults.kinds.patches import EACH, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _HOSTS = "/etc/containerd/certs.d/{mirrored registry}/hosts.toml"
-_THROUGH = "new-image-through-cache"
+_PULL_THROUGH_CACHE = "new-image-through-cache"
 _FALLBACK = "mirrors-have-fallback"
 _SUSPENDED: dict[str, Any] = {"spec": {"suspend": True}}
 _SNAPSHOTS = tuple(f"/apis/batch/v1/namespaces/{{{store} snapshots}}" for store in ("etcd", "vault"))
-_NOTHING = TextReplaced(((r'mv "\$name\.new" "\$name"', 'rm "$name.new"; : >"$name"'),))
-_EMPTY = {"containers": {EACH: {"command": _NOTHING, "args": _NOTHING}}}
+_WRITE_EMPTY_FILE = TextReplaced(((r'mv "\$name\.new" "\$name"', 'rm "$name.new"; : >"$name"'),))
+_EMPTY_SNAPSHOT_PATCH = {"containers": {EACH: {"command": _WRITE_EMPTY_FILE, "args": _WRITE_EMPTY_FILE}}}
 
 
 def without_fallback(on: str) -> files.FileChanged:
-    """The mirror of these nodes falls back to the cache itself."""
+    """Return a fault kind that makes the selected nodes fall back to the cache instead of the upstream registry."""
     change = (r'(?ms)^server = "[^"]*"$(.*?\[host\."([^"]+)"\])', r'server = "\2"\1')
     return files.FileChanged(on=on, paths=(_HOSTS,), changes=(change,))
 
@@ -32,13 +32,13 @@ REGISTRY_DOWN = Fault(
     says="the registry cache has no pod",
     cause="registry-down",
     object="Deployment {services.registry.namespace}/{services.registry.workload}",
-    must_fail=(_THROUGH,),
+    must_fail=(_PULL_THROUGH_CACHE,),
     may_fail=(
         "image-pushed-and-pulled",
         "websites-answer-visitor",
         "networking/vps_proxy_resilience",
         "bootstrap/second_run",
-        # It injects this fault itself.
+        # This feature injects the same fault itself.
         "platform/cache_down",
         "workloads-have-pods",
     ),
@@ -50,7 +50,7 @@ REGISTRY_MIRROR_SKIPPED = Fault(
     says="the first worker pulls from the upstream registry, not from the cache",
     cause="mirror-skipped",
     object="Node {name of first worker}",
-    must_fail=(_THROUGH, _FALLBACK),
+    must_fail=(_PULL_THROUGH_CACHE, _FALLBACK),
 )
 MIRROR_WITHOUT_UPSTREAM = Fault(
     slug="mirror_without_upstream",
@@ -62,7 +62,7 @@ MIRROR_WITHOUT_UPSTREAM = Fault(
 )
 BACKUPS_OVERDUE = Fault(
     slug="backups_overdue",
-    # Not the time of their last success, which the CronJob controller would restore at once.
+    # Backdating the last success would not work, because the CronJob controller restores it immediately.
     kind=Together(tuple(kubernetes.ObjectChanged(job, _SUSPENDED) for job in _SNAPSHOTS)),
     says="the CronJobs that take snapshots are suspended",
     cause="backup-overdue",
@@ -74,7 +74,9 @@ SNAPSHOTS_EMPTY = Fault(
     slug="snapshots_empty",
     kind=Together(
         tuple(
-            kubernetes.ObjectChanged(job, {"spec": {"jobTemplate": {"spec": {"template": {"spec": _EMPTY}}}}})
+            kubernetes.ObjectChanged(
+                job, {"spec": {"jobTemplate": {"spec": {"template": {"spec": _EMPTY_SNAPSHOT_PATCH}}}}}
+            )
             for job in _SNAPSHOTS
         )
     ),
@@ -119,7 +121,7 @@ NEEDS_ITSELF = Fault(
     must_fail=("dependencies-acyclic",),
     may_fail=("decisions/*", "workloads-have-pods"),
 )
-# Any fixed day would be due within a day once a year.
+# The schedule is relative to today, because a fixed date would be less than a day away once a year.
 _IN_HALF_A_YEAR = f"0 0 1 {(datetime.now(UTC).month + 5) % 12 + 1} *"
 BACKUPS_RARE = Fault(
     slug="backups_rare",

@@ -1,4 +1,4 @@
-"""Faults that only the next pod, rollout or drain meets: quotas, webhooks, budgets, paused and idle workloads."""
+"""Faults that affect only the next pod, rollout or drain: quotas, webhooks, PDBs, paused and idle workloads."""
 
 from __future__ import annotations
 
@@ -10,20 +10,20 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.certificates import made
 
-_ENDING = b64encode(made(["absent.clusterspec.invalid"], by="an authority", days=3)[0]).decode()
-_ORDER = "bootstrap/second_run"
+_EXPIRING_CA = b64encode(made(["absent.clusterspec.invalid"], by="an authority", days=3)[0]).decode()
+_SECOND_RUN = "bootstrap/second_run"
 _ADMITTED = "next-pods-admitted"
-_WAITS: dict[str, Any] = {
+_IDLE_CONTAINER: dict[str, Any] = {
     "name": "waiting",
     "imagePullPolicy": "IfNotPresent",
     "command": ["sleep", "infinity"],
 }
 
 
-def _webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
-    """Return a configuration of one webhook, whose Service does not exist."""
+def _add_webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
+    """Return a fault kind that adds a validating webhook whose Service does not exist."""
     service = {"namespace": "{services.gitea.namespace}", "name": "absent"}
-    complete = {
+    webhook_spec = {
         "name": f"{name}.clusterspec.invalid",
         "admissionReviewVersions": ["v1"],
         "sideEffects": "None",
@@ -37,7 +37,7 @@ def _webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
             "apiVersion": "admissionregistration.k8s.io/v1",
             "kind": "ValidatingWebhookConfiguration",
             "metadata": {"name": f"clusterspec-fault-{name}"},
-            "webhooks": [complete],
+            "webhooks": [webhook_spec],
         },
     )
 
@@ -46,10 +46,10 @@ ROLLOUT_STUCK = Fault(
     slug="rollout_stuck",
     kind=kubernetes.ObjectAdded(
         kubernetes.beside("test-app", "apps/v1 deployments"),
-        kubernetes.unstarted("never-updated", _WAITS, replicas=1),
+        kubernetes.unstarted("never-updated", _IDLE_CONTAINER, replicas=1),
         then={"spec": {"template": {"spec": {"nodeSelector": {"clusterspec/fault": "nowhere"}}}}},
     ),
-    says="the new pod of a Deployment never runs, and the old one serves on",
+    says="the new pod of a Deployment never runs, and the old one keeps serving",
     cause="rollout-stuck",
     object="Deployment {services.test-app.namespace}/never-updated",
     shows=symptoms.both(
@@ -57,7 +57,7 @@ ROLLOUT_STUCK = Fault(
         symptoms.unscheduled("{services.test-app.namespace}", "never-updated"),
     ),
     must_fail=("rollouts-finished",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 ROLLOUT_PAUSED = Fault(
     slug="rollout_paused",
@@ -66,18 +66,18 @@ ROLLOUT_PAUSED = Fault(
     cause="rollout-paused",
     object="Deployment {services.reloader.namespace}/{services.reloader.workload}",
     must_fail=("rollouts-finished",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 WORKLOAD_IDLE = Fault(
     slug="workload_idle",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("gitea", "apps/v1 deployments"), kubernetes.unstarted("forgotten", _WAITS)
+        kubernetes.beside("gitea", "apps/v1 deployments"), kubernetes.unstarted("forgotten", _IDLE_CONTAINER)
     ),
     says="a Deployment is scaled to 0",
     cause="workload-scaled-to-zero",
     object="Deployment {services.gitea.namespace}/forgotten",
     must_fail=("workloads-have-pods",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
     harmless=True,
 )
 QUOTA_EXHAUSTED = Fault(
@@ -91,25 +91,25 @@ QUOTA_EXHAUSTED = Fault(
             "spec": {"hard": {"pods": "1"}},
         },
     ),
-    says="a ResourceQuota allows no further pod in a namespace",
+    says="a ResourceQuota allows no more pods in a namespace",
     cause="QuotaExceeded",
     object="ResourceQuota {services.gitea.namespace}/outgrown",
     must_fail=(_ADMITTED,),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 ADMISSION_WEBHOOK_DEAD = Fault(
     slug="admission_webhook_dead",
-    kind=_webhook(
+    kind=_add_webhook(
         "pods",
         failurePolicy="Fail",
         rules=[{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}],
         namespaceSelector={"matchLabels": {"kubernetes.io/metadata.name": "{services.gitea.namespace}"}},
     ),
-    says="an admission webhook for pods does not answer",
+    says="an admission webhook for pods does not respond",
     cause="NextPodRefused",
     object="ValidatingWebhookConfiguration clusterspec-fault-pods",
     must_fail=(_ADMITTED,),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 BUDGET_TOO_STRICT = Fault(
     slug="budget_too_strict",
@@ -126,7 +126,7 @@ BUDGET_TOO_STRICT = Fault(
     cause="budget-blocks-drain",
     object="PodDisruptionBudget {services.test-app.namespace}/never-any",
     must_fail=("budgets-allow-eviction", "evictions-safe"),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
 )
 AGGREGATED_API_DEAD = Fault(
     slug="aggregated_api_dead",
@@ -150,13 +150,13 @@ AGGREGATED_API_DEAD = Fault(
     cause="aggregated-api-dead",
     object="Service {services.gitea.namespace}/absent",
     must_fail=("aggregated-apis-available",),
-    # The namespace controller cannot list what is in a deleted namespace, and keeps it.
+    # The namespace controller cannot list all resources, so deleted namespaces stay Terminating.
     may_fail=("*",),
     alone=True,
 )
 WEBHOOK_AUTHORITY_ENDING = Fault(
     slug="webhook_authority_ending",
-    kind=_webhook(
+    kind=_add_webhook(
         "nothing",
         failurePolicy="Ignore",
         rules=[
@@ -167,13 +167,13 @@ WEBHOOK_AUTHORITY_ENDING = Fault(
                 "operations": ["CREATE"],
             }
         ],
-        clientConfig={"caBundle": _ENDING},
+        clientConfig={"caBundle": _EXPIRING_CA},
     ),
-    says="the authority of a webhook expires in three days",
+    says="a webhook's CA expires in three days",
     cause="cluster-certificate-ending",
     object="Certificate of nothing.clusterspec.invalid",
     must_fail=("cluster-certificates-valid[the webhooks' authorities]",),
-    may_fail=(_ORDER,),
+    may_fail=(_SECOND_RUN,),
     harmless=True,
 )
 MEMORY_LIMIT_REACHED = Fault(
@@ -189,9 +189,9 @@ MEMORY_LIMIT_REACHED = Fault(
                 "volumes": [{"name": "once", "emptyDir": {}}],
                 "containers": [
                     {
-                        **_WAITS,
+                        **_IDLE_CONTAINER,
                         "image": "{image}",
-                        # Only at its first start: tail keeps the endless line in memory.
+                        # On the first start only, tail buffers an endless line until the container is OOMKilled.
                         "command": [
                             "sh",
                             "-c",
@@ -204,7 +204,7 @@ MEMORY_LIMIT_REACHED = Fault(
             },
         },
     ),
-    says="a container has reached its memory limit, and runs again",
+    says="a container was OOMKilled and has restarted",
     cause="out-of-memory",
     object="Pod {services.gitea.namespace}/hungry",
     must_fail=("none-out-of-memory",),

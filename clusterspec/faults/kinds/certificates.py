@@ -1,4 +1,4 @@
-"""Wrong certificates of websites: from another authority, or expired."""
+"""Fault kinds that give a website an expired certificate or a certificate from the wrong CA."""
 
 from __future__ import annotations
 
@@ -30,15 +30,16 @@ _NO_ACME = "the inventory has no [acme]"
 _HTTPS = 443
 UNTRUSTED = "clusterspec untrusted authority"
 LONG_AGO = "2001-01-01T00:00:00Z"
-"""The time of a renewal that never happened."""
+"""A renewal time that is long overdue."""
 Json = dict[str, Any]
 
 
 @dataclass(frozen=True, slots=True)
 class OtherAuthority(OfCluster, Change):
-    """The issuer uses the other ACME environment, and one website has a certificate from there.
+    """Switch the issuer to the other ACME environment and reissue one website's certificate.
 
-    service: the website's, in the inventory. The ConfigMap with root certificates for programs gets the staging ones.
+    The staging roots are also added to the CA bundle ConfigMap that applications use.
+    service: the website's name in the inventory.
     """
 
     service: str
@@ -51,40 +52,40 @@ class OtherAuthority(OfCluster, Change):
         return None if acme.environment == "production" else "staging is already in use"
 
     def _objects(self, target: Target, _place: str) -> Iterable[str]:
-        return _issuer(target), _bundle(target)[0]
+        return _get_issuer_path(target), _locate_ca_bundle(target)[0]
 
     def _read(self, target: Target, _place: str) -> Json:
-        issuer = _issuer(target)
-        asked = reach.api(target).get(issuer, issuer) or {}
-        path, key = _bundle(target)
+        issuer = _get_issuer_path(target)
+        cluster_issuer = reach.api(target).get(issuer, issuer) or {}
+        path, key = _locate_ca_bundle(target)
         roots = (get(target, path) or {"data": {}})["data"].get(key, "")
-        return {"directory": asked["spec"]["acme"]["server"], "bundle": str(roots)}
+        return {"directory": cluster_issuer["spec"]["acme"]["server"], "bundle": str(roots)}
 
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
-        acme = _acme(target)
+        acme = _require_acme(target)
         roots = acme.staging.roots.read_text() if acme.staging.roots else ""
         return {"directory": acme.other.directory, "bundle": saved["bundle"] + roots}
 
     def _write(self, target: Target, _place: str, value: Json) -> None:
-        send(target, "PATCH", _issuer(target), {"spec": {"acme": {"server": value["directory"]}}})
-        path, key = _bundle(target)
+        send(target, "PATCH", _get_issuer_path(target), {"spec": {"acme": {"server": value["directory"]}}})
+        path, key = _locate_ca_bundle(target)
         send(target, "PATCH", path, {"data": {key: value["bundle"]}})
         # cert-manager issues a new certificate when the Secret is missing.
-        wanted = certificate(target, self.service)
-        forget(target, secret_path(wanted.namespace, wanted.secret))
+        resource = certificate(target, self.service)
+        forget(target, secret_path(resource.namespace, resource.secret))
 
     def _settled(self, target: Target, _place: str) -> bool:
-        wanted = certificate(target, self.service)
-        return _is_issued(target, wanted) and not _shows_other(target, wanted.names[0])
+        resource = certificate(target, self.service)
+        return _is_issued(target, resource) and not _shows_other(target, resource.names[0])
 
 
 @dataclass(frozen=True, slots=True)
 class UntrustedCertificate(FaultKind):
-    """A website's Secret contains a valid certificate for its name, from an untrusted authority.
+    """Put an otherwise valid certificate from an untrusted CA into a website's TLS Secret.
 
-    service: the website's, in the inventory.
-    expired: the certificate is self-signed instead, expired yesterday, and its renewal is overdue.
-    cert-manager must be scaled down meanwhile, because it would replace the certificate at once.
+    cert-manager must be scaled down, or it would replace the certificate immediately.
+    service: the website's name in the inventory.
+    expired: use a self-signed certificate that expired yesterday instead, and mark its renewal as overdue.
     """
 
     service: str
@@ -95,45 +96,54 @@ class UntrustedCertificate(FaultKind):
         return None if target.inventory.acme else _NO_ACME
 
     def _where(self, target: Target) -> Iterable[str]:
-        wanted = certificate(target, self.service)
-        return (secret_path(wanted.namespace, wanted.secret),)
+        resource = certificate(target, self.service)
+        return (secret_path(resource.namespace, resource.secret),)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
-        wanted = certificate(target, self.service)
-        names, days = list(wanted.names), -1 if self.expired else 90
-        shown, key = made(names, by=names[0] if self.expired else UNTRUSTED, days=days)
-        send(target, "PATCH", place, {"data": {"tls.crt": _encoded(shown), "tls.key": _encoded(key)}})
+        resource = certificate(target, self.service)
+        names, days = list(resource.names), -1 if self.expired else 90
+        certificate_pem, key = made(names, by=names[0] if self.expired else UNTRUSTED, days=days)
+        send(
+            target,
+            "PATCH",
+            place,
+            {"data": {"tls.crt": _encode_base64(certificate_pem), "tls.key": _encode_base64(key)}},
+        )
         if self.expired:
-            group = f"/apis/cert-manager.io/v1/namespaces/{wanted.namespace}/certificates"
-            late = {"status": {"renewalTime": LONG_AGO}}
-            send(target, "PATCH", f"{group}/{wanted.name}/status", late)
+            group = f"/apis/cert-manager.io/v1/namespaces/{resource.namespace}/certificates"
+            overdue_patch = {"status": {"renewalTime": LONG_AGO}}
+            send(target, "PATCH", f"{group}/{resource.name}/status", overdue_patch)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         if self._is_untrusted(target):
             forget(target, place)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        # cert-manager sets the next time of renewal, which differs from the earlier one.
-        wanted = certificate(target, self.service)
-        overdue = self.expired and wanted.renewal is not None and wanted.renewal <= datetime.now(tz=UTC)
-        return _is_issued(target, wanted) and not overdue and not self._is_untrusted(target)
+        # cert-manager sets a new renewal time, so the original time cannot be compared.
+        resource = certificate(target, self.service)
+        overdue = self.expired and resource.renewal is not None and resource.renewal <= datetime.now(tz=UTC)
+        return _is_issued(target, resource) and not overdue and not self._is_untrusted(target)
 
     def _is_untrusted(self, target: Target) -> bool:
-        wanted = certificate(target, self.service)
-        found = cert_manager.stored(reach.api(target), wanted.namespace, wanted.secret)
-        if found is None:
+        resource = certificate(target, self.service)
+        stored_certificate = cert_manager.stored(reach.api(target), resource.namespace, resource.secret)
+        if stored_certificate is None:
             return False
-        return found.not_after < datetime.now(tz=UTC) if self.expired else UNTRUSTED in found.issuer
+        return (
+            stored_certificate.not_after < datetime.now(tz=UTC)
+            if self.expired
+            else UNTRUSTED in stored_certificate.issuer
+        )
 
 
 def certificate(target: Target, service: str) -> cert_manager.CertificateResource:
-    """Return what is asked for the host of a service of the inventory. Raises LookupError when nothing is."""
+    """Return the Certificate for the host of an inventory service. Raises LookupError if there is none."""
     namespace = filled(target, f"{{services.{service}.namespace}}")
     host = filled(target, f"{{services.{service}.host}}")
-    for each in cert_manager.certificate_resources(reach.api(target), namespace):
-        if host in each.names:
-            return each
-    raise LookupError(f"no Certificate in {namespace} is for {host}")
+    for resource in cert_manager.certificate_resources(reach.api(target), namespace):
+        if host in resource.names:
+            return resource
+    raise LookupError(f"no Certificate in namespace {namespace} covers {host}")
 
 
 def forget(target: Target, path: str) -> None:
@@ -142,35 +152,37 @@ def forget(target: Target, path: str) -> None:
 
 
 def ending(authority: str) -> Callable[[Target, Path], None]:
-    """Return a function that signs the certificate in a file anew, for three days. authority: in the lab's PKI."""
+    """Return a function that reissues a certificate file for three days. authority: a CA in the lab's PKI."""
 
     def sign(target: Target, file: Path) -> None:
-        file.write_bytes(_ending(target, authority, file.read_bytes()))
+        file.write_bytes(_reissue_expiring(target, authority, file.read_bytes()))
 
     return sign
 
 
 def ending_in_kubeconfig(target: Target, file: Path) -> None:
-    """Sign the client certificate in a kubeconfig anew, for three days."""
+    """Reissue the client certificate in a kubeconfig so that it expires in three days."""
     text = file.read_text()
     old = yaml.safe_load(text)["users"][0]["user"]["client-certificate-data"]
-    file.write_text(text.replace(old, _encoded(_ending(target, "shared/ca", base64.b64decode(old)))))
+    file.write_text(
+        text.replace(old, _encode_base64(_reissue_expiring(target, "shared/ca", base64.b64decode(old))))
+    )
 
 
-def _ending(target: Target, authority: str, pem: bytes) -> bytes:
+def _reissue_expiring(target: Target, authority: str, pem: bytes) -> bytes:
     """Return a certificate with the same subject, key and extensions, and three days left."""
     base, now = reach.lab(target).pki / authority, datetime.now(tz=UTC)
     old = x509.load_pem_x509_certificate(pem)
     signer = cast("CertificateIssuerPrivateKeyTypes", private_key(base.with_suffix(".key").read_bytes()))
     builder = x509.CertificateBuilder(old.issuer, old.subject, old.public_key(), old.serial_number + 1)
     builder = builder.not_valid_before(now - timedelta(days=1)).not_valid_after(now + timedelta(days=3))
-    for each in old.extensions:
-        builder = builder.add_extension(each.value, critical=each.critical)
+    for extension in old.extensions:
+        builder = builder.add_extension(extension.value, critical=extension.critical)
     return builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
 
 
 def made(names: list[str], *, by: str, days: int) -> tuple[bytes, bytes]:
-    """Return a certificate for these names with so many days of validity left, and its key, as PEM."""
+    """Return a PEM certificate for the hostnames that expires in ``days``, and its private key."""
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(tz=UTC)
     begins, ends = now - timedelta(days=91), now + timedelta(days=days)
     return signed(key, names[0][:64], by=by, begins=begins, ends=ends, names=names)
@@ -185,7 +197,7 @@ def signed(
     ends: datetime,
     names: list[str] | None = None,
 ) -> tuple[bytes, bytes]:
-    """Return a certificate, signed with its own key whatever issuer it names, and that key, as PEM."""
+    """Return a PEM certificate and its key. The certificate is self-signed, but names ``by`` as its issuer."""
     builder = (
         x509.CertificateBuilder()
         .subject_name(x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)]))
@@ -196,40 +208,43 @@ def signed(
         .not_valid_after(ends)
     )
     if names:
-        alternatives = x509.SubjectAlternativeName([x509.DNSName(each) for each in names])
+        alternatives = x509.SubjectAlternativeName([x509.DNSName(hostname) for hostname in names])
         builder = builder.add_extension(alternatives, critical=False)
-    private = key.private_bytes(
+    key_pem = key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )
-    return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM), private
+    return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM), key_pem
 
 
 def _shows_other(target: Target, host: str) -> bool:
-    vip, roots = str(target.inventory.vips.ingress), _acme(target).other.roots
-    found = tls.handshake(target.vantages["workstation"], vip, _HTTPS, host, roots)
-    return isinstance(found, Handshake) and found.verified
+    vip, roots = str(target.inventory.vips.ingress), _require_acme(target).other.roots
+    handshake = tls.handshake(target.vantages["workstation"], vip, _HTTPS, host, roots)
+    return isinstance(handshake, Handshake) and handshake.verified
 
 
-def _is_issued(target: Target, wanted: cert_manager.CertificateResource) -> bool:
-    stored = cert_manager.stored(reach.api(target), wanted.namespace, wanted.secret)
-    return wanted.ready and stored is not None
+def _is_issued(target: Target, resource: cert_manager.CertificateResource) -> bool:
+    stored = cert_manager.stored(reach.api(target), resource.namespace, resource.secret)
+    return resource.ready and stored is not None
 
 
-def _bundle(target: Target) -> tuple[str, str]:
-    """Return the path and the key of the ConfigMap with the root certificates for programs beside the website."""
-    own = target.inventory.internal_ca
-    return f"{filled(target, beside('test-app', 'v1 configmaps'))}/{own.bundle}", own.bundle_key
+def _locate_ca_bundle(target: Target) -> tuple[str, str]:
+    """Return the API path and data key of the CA bundle ConfigMap in the test website's namespace."""
+    internal_ca = target.inventory.internal_ca
+    return (
+        f"{filled(target, beside('test-app', 'v1 configmaps'))}/{internal_ca.bundle}",
+        internal_ca.bundle_key,
+    )
 
 
-def _acme(target: Target) -> Acme:
+def _require_acme(target: Target) -> Acme:
     if target.inventory.acme is None:
         raise LookupError(_NO_ACME)
     return target.inventory.acme
 
 
-def _issuer(target: Target) -> str:
-    return f"/apis/cert-manager.io/v1/clusterissuers/{_acme(target).issuer}"
+def _get_issuer_path(target: Target) -> str:
+    return f"/apis/cert-manager.io/v1/clusterissuers/{_require_acme(target).issuer}"
 
 
-def _encoded(content: bytes) -> str:
+def _encode_base64(content: bytes) -> str:
     return base64.b64encode(content).decode()

@@ -1,7 +1,7 @@
-"""Changed files of a lab's machines, or of its layer 00.
+"""Fault kinds that change files on lab machines or in layer 00.
 
-The original is kept beside the file until everything is restored. So the memo contains no content, and reverting can be
-interrupted at any point.
+A backup copy stays next to each file until everything is restored. The journal therefore holds no file content, and a
+revert can safely be interrupted at any point.
 """
 
 from __future__ import annotations
@@ -24,22 +24,23 @@ from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Target
 
 LAYER_00, OPERATOR, HYPERVISOR = "layer 00", "the operator's files", "the hypervisor's disks"
-_KEPT = ".before-fault"
-_ELECTED = ("kube-controller-manager", "kube-scheduler")
-_API_BACK = Timeouts(within=60.0, every=0.25)
+_BACKUP_SUFFIX = ".before-fault"
+_LEADER_ELECTED_COMPONENTS = ("kube-controller-manager", "kube-scheduler")
+_API_RESTART_TIMEOUTS = Timeouts(within=60.0, every=0.25)
 Pairs = tuple[tuple[str, str], ...]
 
 
 @dataclass(frozen=True, slots=True)
 class FileChanged(FaultKind):
-    """Files of a machine are edited, and the program that reads them is restarted if necessary.
+    """Edit files on a machine and optionally restart the service that reads them.
 
-    on: which hosts, in the words of `faults.hosts`. paths: absolute, as on the machine; except the first, those in
-    missing folders are ignored. changes: pairs (regular expression, replacement). Names in braces are replaced in all
-    of them (`faults.words`).
-    restarts: the program to restart; "" for none.
-    api: it is an API server, which is killed instead of terminated; the next one follows when it answers again. If all
-    were down together, the kubelets would back off and start no pod for up to a minute.
+    Paths and changes may contain placeholders (`faults.words`).
+    on: a host selector (`faults.hosts`).
+    paths: absolute paths on the machine. Paths after the first are ignored if their directory is missing.
+    changes: pairs of regular expression and replacement.
+    restarts: the service to restart; "" for none.
+    api: the service is an API server. API servers are killed rather than terminated, one at a time. If all were down
+    together, the kubelets would back off and start no pods for up to a minute.
     """
 
     on: str
@@ -50,7 +51,7 @@ class FileChanged(FaultKind):
 
     @property
     def places(self) -> frozenset[str]:
-        """The files."""
+        """The paths of the edited files."""
         return frozenset(f"{self.on}: {path}" for path in self.paths)
 
     def _where(self, target: Target) -> Iterable[str]:
@@ -59,29 +60,29 @@ class FileChanged(FaultKind):
     def _save(self, target: Target, host: str) -> str:
         file = self._files(target, host)[0]
         text = file.read_text()
-        for pattern, _ in self._pairs(target, host):
+        for pattern, _ in self._expand_changes(target, host):
             if not re.search(pattern, text):
                 raise LookupError(f"{file} of {host} contains no match of {pattern!r}")
         return filled(target, self.restarts)
 
     def _inject(self, target: Target, host: str, program: str) -> None:
         for file in self._files(target, host):
-            change(file, partial(_replaced, self._pairs(target, host)))
+            change(file, partial(_apply_replacements, self._expand_changes(target, host)))
         _restart(target, host, program, api=self.api)
 
     def _revert(self, target: Target, host: str, program: str) -> None:
         put_back(target, host, program, self._files(target, host), api=self.api)
 
     def _is_reverted(self, target: Target, host: str, program: str) -> bool:
-        back = not any(map(is_kept, self._files(target, host)))
-        return back and (not program or reach.runs(target, host, program))
+        is_restored = not any(map(is_kept, self._files(target, host)))
+        return is_restored and (not program or reach.runs(target, host, program))
 
     def _files(self, target: Target, host: str) -> list[Path]:
         root = reach.lab(target).root(host)
-        first, *more = (root / filled(target, path).lstrip("/") for path in self.paths)
-        return [first, *(file for file in more if file.parent.exists())]
+        first, *others = (root / filled(target, path).lstrip("/") for path in self.paths)
+        return [first, *(file for file in others if file.parent.exists())]
 
-    def _pairs(self, target: Target, host: str) -> Pairs:
+    def _expand_changes(self, target: Target, host: str) -> Pairs:
         return tuple(
             (filled(target, old, on=host, escaped=True), filled(target, new, on=host))
             for old, new in self.changes
@@ -89,18 +90,19 @@ class FileChanged(FaultKind):
 
 
 def command_line(on: str, program: str, *changes: tuple[str, str], api: bool = False) -> FileChanged:
-    """A program runs with other command line arguments: both its definition, used at boot, and the live copy change."""
+    """Return a fault kind that changes a service's arguments in both its boot definition and its live copy."""
     paths = tuple(f"/{place}/{program}/run" for place in ("etc/s6", "run/service"))
     return FileChanged(on, paths, changes, restarts=program, api=api)
 
 
 @dataclass(frozen=True, slots=True)
 class FileMade(FaultKind):
-    """A file is replaced, or exists although it should not.
+    """Replace a file, or create a file that should not exist.
 
-    on: a host, in the words of `faults.hosts`, `LAYER_00`, `OPERATOR` or `HYPERVISOR`. path: from its root.
-    make: writes the given file; its content may differ each time.
-    restarts: the program of the host to restart; "" for none.
+    on: a host selector (`faults.hosts`), `LAYER_00`, `OPERATOR` or `HYPERVISOR`.
+    path: relative to the root directory of ``on``.
+    make: writes the given file; the content may differ each time.
+    restarts: the service to restart on the host; "" for none.
     """
 
     on: str
@@ -116,13 +118,13 @@ class FileMade(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         if (lab := reach.lab_of(target)) is None:
             return reach.NO_MACHINES
-        lacks = self.on == LAYER_00 and not (lab.persistent / self.path).exists()
-        return f"{LAYER_00} has no {self.path}" if lacks else None
+        is_missing = self.on == LAYER_00 and not (lab.persistent / self.path).exists()
+        return f"{LAYER_00} has no {self.path}" if is_missing else None
 
     def _where(self, target: Target) -> Iterable[str]:
         lab = reach.lab(target)
-        own = {LAYER_00: lab.persistent, OPERATOR: lab.state, HYPERVISOR: lab.workspace / "disks"}
-        root = own.get(self.on) or lab.root(hosts.one(target, self.on))
+        roots = {LAYER_00: lab.persistent, OPERATOR: lab.state, HYPERVISOR: lab.workspace / "disks"}
+        root = roots.get(self.on) or lab.root(hosts.one(target, self.on))
         return (str(root / self.path),)
 
     def _save(self, _target: Target, file: str) -> bool:
@@ -157,53 +159,53 @@ def put_back(target: Target, host: str, program: str, files: Iterable[Path], *, 
         restore(file)
     if changed:
         _restart(target, host, program, api=api)
-    # After the restart: an interrupted reverting is repeated as long as an original exists.
+    # Delete the backups only after the restart: an interrupted revert is retried as long as a backup exists.
     for file in changed:
         forget(file)
 
 
 def keep(file: Path) -> None:
-    """Keep the original, unless it is kept already."""
+    """Back up a file unless a backup already exists."""
     if not is_kept(file):
         # Renamed only when complete: a partial copy must not count as the original.
-        half = _kept(file).with_suffix(".part")
-        shutil.copy2(file, half)
-        half.replace(_kept(file))
+        temporary_file = _get_backup_path(file).with_suffix(".part")
+        shutil.copy2(file, temporary_file)
+        temporary_file.replace(_get_backup_path(file))
 
 
 def change(file: Path, how: Callable[[str], str]) -> None:
-    """Keep the original and write the changed text; idempotent."""
+    """Back up a file and write the transformed text; idempotent."""
     keep(file)
-    half = file.with_name(f"{file.name}.changed")
-    shutil.copy2(_kept(file), half)
-    half.write_text(how(_kept(file).read_text()))
-    half.replace(file)
+    temporary_file = file.with_name(f"{file.name}.changed")
+    shutil.copy2(_get_backup_path(file), temporary_file)
+    temporary_file.write_text(how(_get_backup_path(file).read_text()))
+    temporary_file.replace(file)
 
 
 def restore(file: Path) -> None:
-    """Restore the original, and keep its copy."""
+    """Restore a file from its backup, and keep the backup."""
     if is_kept(file):
-        half = file.with_name(f"{file.name}.restored")
-        shutil.copy2(_kept(file), half)
-        half.replace(file)
+        temporary_file = file.with_name(f"{file.name}.restored")
+        shutil.copy2(_get_backup_path(file), temporary_file)
+        temporary_file.replace(file)
 
 
 def forget(file: Path) -> None:
-    """Remove the copy of the original."""
-    _kept(file).unlink(missing_ok=True)
+    """Delete a file's backup."""
+    _get_backup_path(file).unlink(missing_ok=True)
 
 
 def is_kept(file: Path) -> bool:
-    """Return whether the copy of an original exists, so that something must still be restored."""
-    return _kept(file).exists()
+    """Return whether a file has a backup, which means that it has not been fully restored yet."""
+    return _get_backup_path(file).exists()
 
 
-def _kept(file: Path) -> Path:
-    return file.with_name(file.name + _KEPT)
+def _get_backup_path(file: Path) -> Path:
+    return file.with_name(file.name + _BACKUP_SUFFIX)
 
 
 def _restart(target: Target, host: str, program: str, *, api: bool = False) -> None:
-    """Restart a program; an API server is killed, since its termination takes a minute, and must answer again."""
+    """Restart a service and wait for it. An API server is killed, because a graceful shutdown takes a minute."""
     root = reach.lab(target).root(host)
     # A machine that is off reads the files at its next boot.
     if program and (root / "run/service" / program).exists() and reach.is_on(target, host):
@@ -216,19 +218,22 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
             _await_api(target, host)
             # If the VIP has left this node meanwhile, its kubelet would use a dead connection from the VIP for 45 s.
             _restart(target, host, "kubelet")
-            # Their watches back off for up to a minute, in which the controller manager takes every node for lost.
-            for each in _ELECTED:
-                _restart(target, host, each)
+            # The watches of these components back off for up to a minute, during which the controller manager
+            # considers every node lost.
+            for component in _LEADER_ELECTED_COMPONENTS:
+                _restart(target, host, component)
             _await_leaders(target)
 
 
 def _await_leaders(target: Target) -> None:
     api, since = reach.api(target), datetime.now(UTC)
     eventually(
-        lambda: [leadership.of(api, each) for each in _ELECTED],
-        lambda found: all(one and one.holder and one.renewed and one.renewed > since for one in found),
+        lambda: [leadership.of(api, component) for component in _LEADER_ELECTED_COMPONENTS],
+        lambda leases: all(
+            lease and lease.holder and lease.renewed and lease.renewed > since for lease in leases
+        ),
         expected="the controller manager and the scheduler have leaders again",
-        timeouts=_API_BACK,
+        timeouts=_API_RESTART_TIMEOUTS,
     )
 
 
@@ -237,12 +242,12 @@ def _await_api(target: Target, host: str) -> None:
     eventually(
         lambda: api_health(workstation, target.kubeconfig, address, timeout=2.0),
         lambda health: health.answering,
-        expected=f"the API server of {host} answers again",
-        timeouts=_API_BACK,
+        expected=f"the API server on {host} responds again",
+        timeouts=_API_RESTART_TIMEOUTS,
     )
 
 
-def _replaced(pairs: Pairs, text: str) -> str:
-    for pattern, becomes in pairs:
-        text = re.sub(pattern, becomes, text)
+def _apply_replacements(pairs: Pairs, text: str) -> str:
+    for pattern, replacement in pairs:
+        text = re.sub(pattern, replacement, text)
     return text

@@ -1,4 +1,4 @@
-"""Changes of the platform's Git repository: a further branch with manifests for Flux, or a commit."""
+"""Fault kinds that push a branch of Flux manifests, or a commit, to the platform's Git repository."""
 
 from __future__ import annotations
 
@@ -17,14 +17,15 @@ from clusterspec.provisioning import git_repository
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
-_APPLIED = Timeouts(within=90.0, every=1.0)
+_APPLY_TIMEOUTS = Timeouts(within=90.0, every=1.0)
 
 
 @dataclass(frozen=True, slots=True)
 class BranchPushed(FaultKind):
-    """The repository has another branch. files: path and text, with names in braces (`faults.words`).
+    """Push an additional branch.
 
-    after: what the push waits for, if it replaces the commit of an earlier part of the fault.
+    files: the content by path, with placeholders (`faults.words`).
+    after: a gate to wait for before overwriting a commit pushed by an earlier part of the fault.
     """
 
     branch: str
@@ -33,21 +34,23 @@ class BranchPushed(FaultKind):
 
     @property
     def places(self) -> frozenset[str]:
-        """The branch."""
+        """The pushed branch."""
         return frozenset({f"branch {self.branch}"})
 
     def _why_not(self, target: Target) -> str | None:
         gitops = target.inventory.gitops
         if gitops is None or not gitops.writable:
-            return "the inventory allows no push (gitops.writable)"
+            return "the inventory does not allow pushes (gitops.writable)"
         try:
-            return f"the branch {self.branch} exists already" if self._exists(target) else None
-        except LeftOut as missing:
-            return str(missing)
+            return f"the branch {self.branch} exists already" if self._has_branch(target) else None
+        except LeftOut as error:
+            return str(error)
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
         if gate := self.after:
-            eventually(lambda: gate.observe(target), gate.until, expected=gate.expected, timeouts=_APPLIED)
+            eventually(
+                lambda: gate.observe(target), gate.until, expected=gate.expected, timeouts=_APPLY_TIMEOUTS
+            )
         files = {path: filled(target, text) for path, text in self.files.items()}
         with ExitStack() as stack:
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
@@ -59,9 +62,9 @@ class BranchPushed(FaultKind):
             git_repository.remove(target.vantages["workstation"], remote, self.branch)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return not self._exists(target)
+        return not self._has_branch(target)
 
-    def _exists(self, target: Target) -> bool:
+    def _has_branch(self, target: Target) -> bool:
         with ExitStack() as stack:
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
             return bool(git.branches(target.vantages["workstation"], remote, self.branch))
@@ -69,7 +72,7 @@ class BranchPushed(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class TextCommitted(Change):
-    """A commit on the lab's own branch replaces a text in a file, and another one restores the file."""
+    """Commit a text replacement to the lab's branch. A second commit restores the file on revert."""
 
     path: str
     text: str
@@ -79,19 +82,19 @@ class TextCommitted(Change):
         return (filled(target, self.path),)
 
     def _read(self, target: Target, place: str) -> str:
-        with _branch(target) as branch:
+        with _open_branch(target) as branch:
             return git_repository.read(*branch, place)[place]
 
     def _alter(self, _target: Target, _place: str, saved: str) -> str:
         return saved.replace(self.text, self.by)
 
     def _write(self, target: Target, place: str, value: str) -> None:
-        with _branch(target) as branch:
+        with _open_branch(target) as branch:
             git_repository.edit(*branch, place, lambda _: value)
 
 
 @contextmanager
-def _branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
+def _open_branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
     with ExitStack() as stack:
         remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
         yield target.vantages["workstation"], remote, filled(target, "{gitops.branch}")

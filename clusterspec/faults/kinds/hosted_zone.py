@@ -1,4 +1,4 @@
-"""A changed record at the DNS provider of the lab's variant `gateway`."""
+"""A fault kind that changes a record at the DNS provider of the `gateway` lab variant."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from clusterspec.probes.nameservers import dns
 from clusterspec.provisioning.lab.variants.gateway import hosted_zone, layout
 from clusterspec.provisioning.target import Target
 
-_KEY = kubernetes.secret_path(hosted_zone.KEY_NAMESPACE, hosted_zone.KEY_SECRET)
+_TSIG_SECRET_PATH = kubernetes.secret_path(hosted_zone.KEY_NAMESPACE, hosted_zone.KEY_SECRET)
 
 
 @dataclass(frozen=True, slots=True)
 class RecordChanged(Change):
-    """A name has another record of this type, or its first. It is written as cert-manager writes a challenge."""
+    """Create or replace a DNS record with a signed dynamic update, as cert-manager does for challenges."""
 
     zone: str
     label: str
@@ -27,16 +27,16 @@ class RecordChanged(Change):
 
     @property
     def name(self) -> str:
-        """The whole name."""
+        """The fully qualified record name."""
         return f"{self.label}.{self.zone}"
 
     @property
     def places(self) -> frozenset[str]:
-        """The record."""
+        """The changed DNS record."""
         return frozenset({f"{self.type} of {self.name}"})
 
     def _why_not(self, target: Target) -> str | None:
-        return None if kubernetes.get(target, _KEY) else f"{_KEY} does not exist"
+        return None if kubernetes.get(target, _TSIG_SECRET_PATH) else f"{_TSIG_SECRET_PATH} does not exist"
 
     def _read(self, target: Target, _place: str) -> list[str]:
         answer = dns.query(target.vantages["workstation"], layout.HOSTER_ADDRESS, self.name, self.type)
@@ -48,7 +48,7 @@ class RecordChanged(Change):
         return [self.content]
 
     def _write(self, target: Target, _place: str, value: list[str]) -> None:
-        encoded = (kubernetes.get(target, _KEY) or {})["data"]["key"]
+        encoded = (kubernetes.get(target, _TSIG_SECRET_PATH) or {})["data"]["key"]
         key = tsig.Key(hosted_zone.KEY_NAME, base64.b64decode(encoded).decode(), tsig.HMAC_SHA256)
         change = update.UpdateMessage(self.zone, keyring=key)
         change.delete(self.label, self.type)
@@ -63,4 +63,4 @@ class RecordChanged(Change):
             port=dns.PORT,
         )
         if not isinstance(answer, dns.Answer) or answer.rcode != "NOERROR":
-            raise OSError(f"the DNS provider has not changed {self.name}: {answer}")
+            raise OSError(f"the DNS provider did not update {self.name}: {answer}")

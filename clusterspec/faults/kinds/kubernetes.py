@@ -1,6 +1,6 @@
-"""Changed, additional or missing objects of the cluster.
+"""Fault kinds that change, add or delete Kubernetes objects.
 
-A change is a JSON merge patch; the memo contains it and the patch that reverses it.
+Each change is a JSON merge patch. The journal stores both the patch and its inverse.
 """
 
 from __future__ import annotations
@@ -24,19 +24,19 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.target import Target
 
-_MERGE = "application/merge-patch+json"
-_OWN = ("name", "namespace", "labels", "annotations")
+_MERGE_PATCH_TYPE = "application/merge-patch+json"
+_USER_METADATA_KEYS = ("name", "namespace", "labels", "annotations")
 _OK = range(200, 300)
 NOT_FOUND, CONFLICT = 404, 409
-_RESTARTED = "clusterspec/restarted-for"
-_RUNS = Timeouts(within=90.0, every=0.5)
-_EVERY = "/*"
-_HELD = f"kustomize.{GROUP}/reconcile"
-"""The annotation by which Flux leaves an object alone."""
+_RESTART_ANNOTATION = "clusterspec/restarted-for"
+_ROLLOUT_TIMEOUTS = Timeouts(within=90.0, every=0.5)
+_WILDCARD_SUFFIX = "/*"
+_RECONCILE_ANNOTATION = f"kustomize.{GROUP}/reconcile"
+"""The annotation that disables Flux reconciliation for an object."""
 
 
 class OfCluster(FaultKind):
-    """A change of objects, whose places are their paths in the API. Flux, which would revert it, leaves them alone."""
+    """Base class for changes to objects, identified by API path. Stops Flux from reverting the changes."""
 
     __slots__ = ()
 
@@ -45,28 +45,31 @@ class OfCluster(FaultKind):
         return (place,)
 
     def _reconcilers(self, target: Target, place: str) -> Iterable[str]:
-        """Return the paths of those that Flux applies."""
-        found = {path: get(target, path) or {} for path in self._objects(target, place)}
-        return [path for path, one in found.items() if OWNER in part(one, "metadata", "labels")]
+        """Return the paths of the affected objects that Flux manages."""
+        objects_by_path = {path: get(target, path) or {} for path in self._objects(target, place)}
+        return [
+            path
+            for path, manifest in objects_by_path.items()
+            if OWNER in part(manifest, "metadata", "labels")
+        ]
 
     def _hold_off(self, target: Target, reconciler: str) -> None:
-        send(target, "PATCH", reconciler, _held("disabled"))
+        send(target, "PATCH", reconciler, _build_reconcile_patch("disabled"))
 
     def _release(self, target: Target, reconciler: str) -> None:
-        send(target, "PATCH", reconciler, _held(None), fine=(NOT_FOUND,))
+        send(target, "PATCH", reconciler, _build_reconcile_patch(None), fine=(NOT_FOUND,))
 
 
 @dataclass(frozen=True, slots=True)
 class ObjectChanged(OfCluster):
-    """An object differs from its declaration.
+    """Patch an object. Paths and the patch may contain placeholders (`faults.words`).
 
-    path: of the object in the API, or of a collection with "/*" behind it, for every object in it that would change.
-    patch: a JSON merge patch (None removes a key) with the elements of `faults.kinds.patches`.
-    on: the host that "{node}" stands for, in the words of `faults.hosts`. Names in braces are replaced in all of these
-    (`faults.words`).
-    rolls: path of a Deployment that is restarted after the change; "" for none.
-    anew: the object is immutable: it is deleted and created again.
-    settles: the injection waits until the changed workload has rolled out.
+    path: the object's API path, or a collection path followed by "/*" for all objects that the patch would change.
+    patch: a JSON merge patch (None removes a key) with the extensions in `faults.kinds.patches`.
+    on: the host selector (`faults.hosts`) for the "{node}" placeholder.
+    rolls: the path of a Deployment to restart after the change; "" for none.
+    anew: delete and recreate the object, because it is immutable.
+    settles: wait until the changed workload has rolled out.
     """
 
     path: str
@@ -82,33 +85,35 @@ class ObjectChanged(OfCluster):
         return frozenset(f"{self.on}: {path}" for path in (self.path, self.rolls) if path)
 
     def _why_not(self, target: Target) -> str | None:
-        where = self._where(target)
-        if not where:
+        paths = self._where(target)
+        if not paths:
             return f"{self.path} would not change"
-        return next((f"{place} does not exist" for place in where if get(target, place) is None), None)
+        return next((f"{place} does not exist" for place in paths if get(target, place) is None), None)
 
     def _where(self, target: Target) -> Sequence[str]:
         path = filled(target, self.path, on=hosts.one(target, self.on) if self.on else "")
-        if not path.endswith(_EVERY):
+        if not path.endswith(_WILDCARD_SUFFIX):
             return (path,)
-        collection = path.removesuffix(_EVERY)
-        found = reach.api(target).list(collection, collection)
-        changed = [each for each in found if not holds(each, resolved(target, each, self.patch))]
-        return [f"{collection}/{each['metadata']['name']}" for each in changed]
+        collection = path.removesuffix(_WILDCARD_SUFFIX)
+        manifests = reach.api(target).list(collection, collection)
+        changed = [
+            manifest for manifest in manifests if not holds(manifest, resolved(target, manifest, self.patch))
+        ]
+        return [f"{collection}/{manifest['metadata']['name']}" for manifest in changed]
 
     def _save(self, target: Target, place: str) -> Json:
-        found = get(target, place)
-        if found is None:
+        manifest = get(target, place)
+        if manifest is None:
             raise LookupError(f"{place} does not exist")
-        patch = resolved(target, found, self.patch)
-        if holds(found, patch):
+        patch = resolved(target, manifest, self.patch)
+        if holds(manifest, patch):
             raise LookupError(f"{place} would not change")
-        saved = {"patch": patch, "restore": inverse(found, patch)}
-        return {**saved, "original": original(found)} if self.anew else saved
+        saved = {"patch": patch, "restore": inverse(manifest, patch)}
+        return {**saved, "original": original(manifest)} if self.anew else saved
 
     def _inject(self, target: Target, place: str, saved: Json) -> None:
         if self.anew:
-            _replace(target, place, merged(saved["original"], saved["patch"]))
+            _recreate_object(target, place, merged(saved["original"], saved["patch"]))
         else:
             send(target, "PATCH", place, saved["patch"])
         self._roll(target, place.rpartition("/")[2])
@@ -119,13 +124,13 @@ class ObjectChanged(OfCluster):
         if not self.anew:
             send(target, "PATCH", place, saved["restore"])
         elif not self._is_reverted(target, place, saved):
-            _replace(target, place, saved["original"])
+            _recreate_object(target, place, saved["original"])
         self._roll(target, None)
 
     def _is_reverted(self, target: Target, place: str, saved: Json) -> bool:
-        found = get(target, place)
-        same = found is not None and holds(found, saved["restore"]) and settled(found)
-        return same and (not self.rolls or is_settled(target, filled(target, self.rolls)))
+        manifest = get(target, place)
+        is_restored = manifest is not None and holds(manifest, saved["restore"]) and settled(manifest)
+        return is_restored and (not self.rolls or is_settled(target, filled(target, self.rolls)))
 
     def _roll(self, target: Target, why: str | None) -> None:
         if self.rolls:
@@ -134,11 +139,12 @@ class ObjectChanged(OfCluster):
 
 @dataclass(frozen=True, slots=True)
 class ObjectAdded(FaultKind):
-    """An object exists that was not declared.
+    """Create an object. The path, manifest and patch may contain placeholders (`faults.words`).
 
-    collection: its path in the API, without the object's name. then: a merge patch, sent when the workload runs. Names
-    in braces are replaced in all of these (`faults.words`). by: the field manager, "" for that of the suite.
-    new_kind: an earlier part of the fault defines its kind.
+    collection: the API path without the object's name.
+    then: a merge patch to apply once the workload is running.
+    by: the field manager; "" for clusterspec's default.
+    new_kind: an earlier part of the fault creates the object's CRD.
     """
 
     collection: str
@@ -155,26 +161,26 @@ class ObjectAdded(FaultKind):
         return (f"{filled(target, self.collection)}/{quote(self.manifest['metadata']['name'])}",)
 
     def _save(self, target: Target, _place: str) -> None:
-        filled_in(target, self.manifest)  # raises LookupError if the target lacks a name
+        filled_in(target, self.manifest)  # raises LookupError if a placeholder has no value
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         collection = place.rpartition("/")[0] + (f"?fieldManager={self.by}" if self.by else "")
         if self.new_kind:
-            served = Timeouts(within=30.0, every=0.2)
+            timeouts = Timeouts(within=30.0, every=0.2)
             eventually(
-                lambda: get(target, collection), bool, expected=f"{collection} is served", timeouts=served
+                lambda: get(target, collection), bool, expected=f"{collection} is served", timeouts=timeouts
             )
         send(target, "POST", collection, filled_in(target, self.manifest), fine=(CONFLICT,))
-        then = filled_in(target, self.then)
-        if then and not holds(get(target, place) or {}, then):
+        followup_patch = filled_in(target, self.then)
+        if followup_patch and not holds(get(target, place) or {}, followup_patch):
             _await_rollout(target, place)
-            send(target, "PATCH", place, then)
+            send(target, "PATCH", place, followup_patch)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         send(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
-        # An object of a new kind ends with its definition.
+        # A custom resource is deleted together with its CRD.
         return self.new_kind or (get(target, place) is None and not self._pods(target, place))
 
     def _pods(self, target: Target, place: str) -> Iterable[Json]:
@@ -183,13 +189,13 @@ class ObjectAdded(FaultKind):
         if not labels:
             return ()
         namespace = place.partition("/namespaces/")[2].partition("/")[0]
-        chosen = ",".join(f"{key}={value}" for key, value in labels.items())
-        return reach.api(target).list("pods", f"/api/v1/namespaces/{namespace}/pods", labelSelector=chosen)
+        selector = ",".join(f"{key}={value}" for key, value in labels.items())
+        return reach.api(target).list("pods", f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector)
 
 
 @dataclass(frozen=True, slots=True)
 class ExistingObject(OfCluster):
-    """The common part of changes of one existing object. path: in the API, with names in braces (`faults.words`)."""
+    """Base class for changes to one existing object. path: its API path, with placeholders (`faults.words`)."""
 
     path: str
 
@@ -203,10 +209,12 @@ class ExistingObject(OfCluster):
 
 @dataclass(frozen=True, slots=True)
 class ObjectRemoved(ExistingObject):
-    """An object and the one that its controller created from it are deleted, and a Deployment is restarted.
+    """Delete an object and the object generated from it, then restart a Deployment.
 
-    path: of the object in the API, which contains no secret. made: path of the object that its controller creates.
-    rolls: path of the Deployment. Names in braces are replaced in all of them (`faults.words`).
+    All fields are API paths and may contain placeholders (`faults.words`).
+    path: the source object, which must not contain secrets.
+    made: the object that a controller generates from the source.
+    rolls: the Deployment to restart.
     """
 
     made: str
@@ -225,13 +233,13 @@ class ObjectRemoved(ExistingObject):
         restart(target, filled(target, self.rolls), None)
 
     def _is_reverted(self, target: Target, place: str, _saved: Json) -> bool:
-        there = all(get(target, path) is not None for path in (place, filled(target, self.made)))
-        return there and is_settled(target, filled(target, self.rolls))
+        all_exist = all(get(target, path) is not None for path in (place, filled(target, self.made)))
+        return all_exist and is_settled(target, filled(target, self.rolls))
 
 
 @dataclass(frozen=True, slots=True)
 class ObjectDeleted(ExistingObject):
-    """An object of Flux is deleted. An earlier part of the fault has suspended its Kustomization."""
+    """Delete a Flux-managed object. An earlier part of the fault must suspend its Kustomization."""
 
     def _save(self, target: Target, place: str) -> Json:
         return original(get(target, place) or {})
@@ -240,7 +248,7 @@ class ObjectDeleted(ExistingObject):
         send(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
     def _revert(self, target: Target, place: str, saved: Json) -> None:
-        # With another manager it would count as made by hand.
+        # With any other field manager, the object would be reported as manually created.
         send(
             target,
             "POST",
@@ -254,21 +262,21 @@ class ObjectDeleted(ExistingObject):
 
 
 def scaled_down(service: str) -> ObjectChanged:
-    """The Deployment of an inventory's service has no pod."""
+    """Return a fault kind that scales an inventory service's Deployment to zero."""
     return ObjectChanged(workload(service), {"spec": {"replicas": 0}})
 
 
 def environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
-    """A Deployment's containers run with other environment variables. References to Secrets remain."""
-    wanted = Also(tuple({"name": name, "value": value} for name, value in variables.items()))
-    return ObjectChanged(path, {"spec": {"template": {"spec": {"containers": {EACH: {"env": wanted}}}}}})
+    """Return a fault kind that sets environment variables in a Deployment. Secret references are kept."""
+    env_patch = Also(tuple({"name": name, "value": value} for name, value in variables.items()))
+    return ObjectChanged(path, {"spec": {"template": {"spec": {"containers": {EACH: {"env": env_patch}}}}}})
 
 
 @dataclass(frozen=True, slots=True)
 class DeletionRequested(FaultKind):
-    """An object that is in use is deleted: it remains, with a deletion timestamp, until its user ends.
+    """Delete an object that is in use, so that it stays Terminating until it is released.
 
-    path: in the API, with names in braces (`faults.words`). Another part of the fault has created it.
+    path: the API path, with placeholders (`faults.words`), of an object that another part of the fault created.
     """
 
     path: str
@@ -295,21 +303,21 @@ def unstarted(name: str, container: Json, replicas: int = 0) -> Json:
     }
 
 
-def settled(found: Mapping[str, Any]) -> bool:
-    """Return whether an object is not a workload, or a workload with every pod ready, or a HelmRelease that is done."""
-    status, spec = found.get("status", {}), found.get("spec", {})
+def settled(manifest: Mapping[str, Any]) -> bool:
+    """Return whether a workload has rolled out or a HelmRelease is reconciled. True for other objects."""
+    status, spec = manifest.get("status", {}), manifest.get("spec", {})
     if "desiredNumberScheduled" in status:
-        return RolloutStatus("DaemonSet", dict(found)).is_complete
+        return RolloutStatus("DaemonSet", dict(manifest)).is_complete
     if "template" in spec and "replicas" in spec:
-        return RolloutStatus("Deployment", dict(found)).is_complete
-    is_reconciled = "template" in spec or found.get("kind") == "HelmRelease"
-    return not is_reconciled or is_observed(dict(found))
+        return RolloutStatus("Deployment", dict(manifest)).is_complete
+    is_reconciled = "template" in spec or manifest.get("kind") == "HelmRelease"
+    return not is_reconciled or is_observed(dict(manifest))
 
 
 def is_settled(target: Target, path: str) -> bool:
-    """Return whether an object exists and is ``settled``."""
-    found = get(target, path)
-    return found is not None and settled(found)
+    """Return whether an object exists and has no pending rollout."""
+    manifest = get(target, path)
+    return manifest is not None and settled(manifest)
 
 
 def get(target: Target, path: str) -> Json | None:
@@ -318,29 +326,32 @@ def get(target: Target, path: str) -> Json | None:
 
 
 def send(target: Target, method: str, path: str, body: Json | None, *, fine: tuple[int, ...] = ()) -> None:
-    """Send a change. Raises CannotObserve without an answer, OSError for a refusal."""
-    kind = _MERGE if method == "PATCH" else "application/json"
+    """Send a write request. Raises CannotObserve if the API is unreachable, OSError if it rejects the request.
+
+    fine: HTTP error statuses to ignore.
+    """
+    content_type = _MERGE_PATCH_TYPE if method == "PATCH" else "application/json"
     reply = reach.api(target).request(
-        method, path, what=path, body=body, kind=kind if body is not None else ""
+        method, path, what=path, body=body, kind=content_type if body is not None else ""
     )
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(path, "the operator's workstation", str(reply))
     if reply.status not in _OK and reply.status not in fine:
         # The error must not contain the values of a Secret.
-        sent = "a body that is not shown" if "/secrets" in path else json.dumps(body)
-        raise OSError(f"{method} {path} with {sent}: {refusal(reply)}")
+        body_description = "a body that is not shown" if "/secrets" in path else json.dumps(body)
+        raise OSError(f"{method} {path} with {body_description}: {refusal(reply)}")
 
 
-def original(found: Json) -> Json:
+def original(manifest: Json) -> Json:
     """Return an object without the metadata that the API generates, so that it can be created again."""
-    metadata = {key: value for key, value in found["metadata"].items() if key in _OWN}
-    return {**found, "metadata": metadata}
+    metadata = {key: value for key, value in manifest["metadata"].items() if key in _USER_METADATA_KEYS}
+    return {**manifest, "metadata": metadata}
 
 
 def restart(target: Target, path: str, why: str | None) -> None:
-    """Restart a Deployment by an annotation of its pod template; None removes the annotation."""
-    marked = {"spec": {"template": {"metadata": {"annotations": {_RESTARTED: why}}}}}
-    send(target, "PATCH", path, marked)
+    """Restart a Deployment by annotating its pod template; None removes the annotation."""
+    patch = {"spec": {"template": {"metadata": {"annotations": {_RESTART_ANNOTATION: why}}}}}
+    send(target, "PATCH", path, patch)
 
 
 def secret_path(namespace: str, name: str) -> str:
@@ -349,9 +360,9 @@ def secret_path(namespace: str, name: str) -> str:
 
 
 def beside(service: str, collection: str) -> str:
-    """Return the path of a collection in the namespace of an inventory's service, with names in braces.
+    """Return the API path, with placeholders, of a collection in an inventory service's namespace.
 
-    collection: with its API group: "apps/v1 deployments", "v1 secrets".
+    collection: the API version and resource, such as "apps/v1 deployments" or "v1 secrets".
     """
     group, _, name = collection.partition(" ")
     root = f"/apis/{group}" if "/" in group else f"/api/{group}"
@@ -359,20 +370,22 @@ def beside(service: str, collection: str) -> str:
 
 
 def workload(service: str, kind: str = "deployments") -> str:
-    """Return the path of the workload of an inventory's service, with names in braces."""
+    """Return the API path, with placeholders, of an inventory service's workload."""
     return f"{beside(service, f'apps/v1 {kind}')}/{{services.{service}.workload}}"
 
 
 def _await_rollout(target: Target, path: str) -> None:
-    eventually(lambda: is_settled(target, path), bool, expected=f"{path} has rolled out", timeouts=_RUNS)
+    eventually(
+        lambda: is_settled(target, path), bool, expected=f"{path} has rolled out", timeouts=_ROLLOUT_TIMEOUTS
+    )
 
 
-def _held(value: str | None) -> Json:
-    return {"metadata": {"annotations": {_HELD: value}}}
+def _build_reconcile_patch(value: str | None) -> Json:
+    return {"metadata": {"annotations": {_RECONCILE_ANNOTATION: value}}}
 
 
-def _replace(target: Target, path: str, by: Json) -> None:
-    if holds(get(target, path) or {}, _held("disabled")):
-        by = merged(by, _held("disabled"))
+def _recreate_object(target: Target, path: str, replacement: Json) -> None:
+    if holds(get(target, path) or {}, _build_reconcile_patch("disabled")):
+        replacement = merged(replacement, _build_reconcile_patch("disabled"))
     send(target, "DELETE", path, None, fine=(NOT_FOUND,))
-    send(target, "POST", path.rpartition("/")[0], by)
+    send(target, "POST", path.rpartition("/")[0], replacement)

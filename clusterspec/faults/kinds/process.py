@@ -1,4 +1,4 @@
-"""Stopped, paused or unexpected programs of a node; machines without power."""
+"""Fault kinds that stop, pause or add services on a node, or power off machines."""
 
 from __future__ import annotations
 
@@ -18,12 +18,16 @@ from clusterspec.provisioning.target import Power, Processes, Target
 
 @dataclass(frozen=True, slots=True)
 class ProgramInterrupted(FaultKind):
-    """A program of a machine does not work, or has crashed.
+    """Stop, pause or crash a service on a machine.
 
-    program: its name; names in braces are replaced (`faults.words`). on: which hosts, in the words of `faults.hosts`.
-    by: "stop", it is terminated and stays down; "kill", likewise without time to terminate, which takes an API server a
-    minute; "pause", its sockets stay open and nothing answers; "crash", it was killed once, and its supervisor has
-    restarted it: only the record of the crash remains.
+    program: the service name, with placeholders (`faults.words`).
+    on: a host selector (`faults.hosts`).
+    by: the type of interruption, one of:
+
+    * "stop": terminate the service and keep it down.
+    * "kill": like "stop", but skip the graceful shutdown, which takes an API server a minute.
+    * "pause": freeze the service; its sockets stay open but do not respond.
+    * "crash": kill the service once and let the supervisor restart it, which leaves only a crash record.
     """
 
     program: str
@@ -43,9 +47,9 @@ class ProgramInterrupted(FaultKind):
 
     def _inject(self, target: Target, place: str, saved: str) -> None:
         if self.by in {"stop", "kill"}:
-            _hold(target).stop(place, saved)
+            _require_process_control(target).stop(place, saved)
         if self.by == "pause":
-            _hold(target).pause(place, saved)
+            _require_process_control(target).pause(place, saved)
         if self.by in {"kill", "crash"} and (lab := reach.lab_of(target)):
             supervisor.order(lab.root(place), saved, "-k")
         if self.by == "crash":
@@ -55,18 +59,18 @@ class ProgramInterrupted(FaultKind):
         if self.by == "crash":
             reach.forget_deaths(target, place)
         elif self.by == "pause":
-            _hold(target).resume(place, saved)
+            _require_process_control(target).resume(place, saved)
         else:
-            _hold(target).start(place, saved)
+            _require_process_control(target).start(place, saved)
 
     def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
-        # Without access to the programs, the command to start them counts.
+        # Outside a lab the service state cannot be read, so a successful start command is enough.
         return reach.lab_of(target) is None or reach.runs(target, place, saved)
 
 
 @dataclass(frozen=True, slots=True)
 class ProgramAdded(FaultKind):
-    """An unexpected program runs on a lab's machine. script: for /bin/sh on the machine."""
+    """Run an additional service on a lab machine. script: the service's /bin/sh script."""
 
     program: str
     on: str
@@ -79,21 +83,21 @@ class ProgramAdded(FaultKind):
         reach.lab(target).declare(place, self.program, "/bin/sh", "-c", self.script)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
-        definition, live, hidden = self._folders(target, place)
-        # The definition first, so that a boot does not start the program again.
+        definition, live, hidden = self._get_service_dirs(target, place)
+        # Remove the definition first, so that a boot does not start the program again.
         shutil.rmtree(definition, ignore_errors=True)
         if live.exists():
-            # A supervisor writes into its folder until it ends, so the folder is hidden first and removed last.
+            # A supervisor writes into its folder until it exits, so the folder is hidden first and removed last.
             live.rename(hidden)
-            # -n ends the supervisors of removed folders, -a scans for changes.
+            # -n stops the supervisors of removed folders, -a scans for changes.
             subprocess.run(["s6-svscanctl", "-a", "-n", str(live.parent)], check=True, capture_output=True)
         if hidden.exists():
             shutil.rmtree(hidden)
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
-        return not any(folder.exists() for folder in self._folders(target, place))
+        return not any(folder.exists() for folder in self._get_service_dirs(target, place))
 
-    def _folders(self, target: Target, place: str) -> tuple[Path, Path, Path]:
+    def _get_service_dirs(self, target: Target, place: str) -> tuple[Path, Path, Path]:
         root = reach.lab(target).root(place)
         services = root / "run/service"
         return root / "etc/s6" / self.program, services / self.program, services / f".{self.program}"
@@ -101,38 +105,38 @@ class ProgramAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class PoweredOff(Change):
-    """These machines are off; those that were off before stay off.
+    """Power off machines. Machines that were already off stay off after the revert.
 
-    on: which hosts, in the words of `faults.hosts`.
+    on: a host selector (`faults.hosts`).
     """
 
     on: str
 
     def _why_not(self, target: Target) -> str | None:
-        return None if reach.power(target) else "the machines of this target cannot be switched"
+        return None if reach.power(target) else "the machines of this target cannot be switched on or off"
 
     def _where(self, target: Target) -> Iterable[str]:
         return [name for name in hosts.select(target, self.on) if self._read(target, name)]
 
     def _read(self, target: Target, place: str) -> bool:
-        return _switch(target).is_on(place)
+        return _require_power_control(target).is_on(place)
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> bool:
         return False
 
     def _write(self, target: Target, place: str, value: object) -> None:
-        (_switch(target).on if value else _switch(target).off)(place)
+        (_require_power_control(target).on if value else _require_power_control(target).off)(place)
 
 
-def _hold(target: Target) -> Processes:
-    found = reach.processes(target)
-    if found is None:
+def _require_process_control(target: Target) -> Processes:
+    controller = reach.processes(target)
+    if controller is None:
         raise OSError(f"{target.name}: {reach.NO_MACHINES}")
-    return found
+    return controller
 
 
-def _switch(target: Target) -> Power:
-    found = reach.power(target)
-    if found is None:
+def _require_power_control(target: Target) -> Power:
+    controller = reach.power(target)
+    if controller is None:
         raise OSError(f"{target.name}: {reach.NO_MACHINES}")
-    return found
+    return controller

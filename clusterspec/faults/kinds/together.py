@@ -1,4 +1,4 @@
-"""Several faults that only together have one effect."""
+"""Combine several fault kinds into a single fault."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ from clusterspec.provisioning.target import Target
 
 @dataclass(frozen=True, slots=True)
 class Together:
-    """Injects its parts in this order and reverts them in reverse."""
+    """A composite fault kind that injects its parts in order and reverts them in reverse order."""
 
     parts: tuple[Kind, ...]
 
     @property
     def places(self) -> frozenset[str]:
-        """The places of all parts."""
+        """The resources that any of the parts changes."""
         return frozenset[str]().union(*(part.places for part in self.parts))
 
     @property
@@ -27,26 +27,29 @@ class Together:
         return any(part.outlives_rebuild for part in self.parts)
 
     def available(self, target: Target) -> str | None:
-        """Return why the first impossible part cannot be injected, or None."""
-        return next((why for part in self.parts if (why := part.available(target))), None)
+        """Return why the first unavailable part cannot be injected, or None."""
+        return next((reason for part in self.parts if (reason := part.available(target))), None)
 
     def before(self, target: Target) -> SavedState:
-        """Return the memos of the parts."""
+        """Return the saved state of every part."""
         return {"parts": [dict(part.before(target)) for part in self.parts]}
 
     def inject(self, target: Target, memo: SavedState) -> None:
         """Inject the parts in order."""
-        for part, own in self._with(memo):
-            method(part, "inject", "break_")(target, own)
+        for part, part_state in self._pair_with_state(memo):
+            method(part, "inject", "break_")(target, part_state)
 
     def revert(self, target: Target, memo: SavedState) -> None:
         """Revert the parts in reverse order."""
-        for part, own in reversed(list(self._with(memo))):
-            method(part, "revert", "mend")(target, own)
+        for part, part_state in reversed(list(self._pair_with_state(memo))):
+            method(part, "revert", "mend")(target, part_state)
 
     def reverted(self, target: Target, memo: SavedState) -> bool:
         """Return whether all parts are reverted."""
-        return all(method(part, "reverted", "mended")(target, own) for part, own in self._with(memo))
+        return all(
+            method(part, "reverted", "mended")(target, part_state)
+            for part, part_state in self._pair_with_state(memo)
+        )
 
-    def _with(self, memo: SavedState) -> Iterator[tuple[Kind, SavedState]]:
+    def _pair_with_state(self, memo: SavedState) -> Iterator[tuple[Kind, SavedState]]:
         return zip(self.parts, memo["parts"], strict=True)
