@@ -1,4 +1,4 @@
-"""What a cluster is: a typed, frozen value read from a TOML file (see `inventories/README.md`)."""
+"""The inventory: a typed, immutable cluster description read from TOML (see `inventories/README.md`)."""
 
 from clusterspec.inventory.cluster import (
     CONTROLPLANE,

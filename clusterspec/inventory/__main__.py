@@ -1,4 +1,4 @@
-"""The former spelling of three commands.
+"""Legacy entry point for three commands, listed here with their replacements.
 
     python -m inventory discover     clusterspec init
     python -m inventory check        clusterspec run --preflight
@@ -37,7 +37,7 @@ def main(arguments: list[str] | None = None) -> int:
     )
     check = commands.add_parser("check", help="check that a run has what it needs")
     check.set_defaults(command=preflight.tried)
-    least = commands.add_parser("rights", help="print a service account with the least roles for a profile")
+    least = commands.add_parser("rights", help="print a ServiceAccount with the minimal RBAC roles for a profile")
     least.add_argument("--profile", choices=report.ROLES, default=report.ROLES[0])
     least.set_defaults(command=report.rights, run=None, from_run=False, save=False)
     for each in (check, least):

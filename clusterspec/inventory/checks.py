@@ -33,7 +33,7 @@ CHECKS = (
 
 
 def run(sections: Mapping[str, Any], known: Collection[Mistake]) -> Iterator[Mistake]:
-    """Run every check on what was read. `known`: the errors of single sections."""
+    """Run every check whose sections could be read. `known` holds the errors already found in them."""
     whole = sections.keys() - {each.section for each in known}
     for check in CHECKS:
         if whole.issuperset(check.whole) and all(name in sections for name in check.sections):

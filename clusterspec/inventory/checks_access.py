@@ -30,7 +30,7 @@ LAB_MACHINES = ("gateway", "internet", "parent", "vps", "workstation")
 """The machines that the lab builds around the nodes; a node of a lab cannot have one of these names."""
 
 WAYS = ("namespace", "nameservers", "whole", "host", "user", "identity_file")
-"""The keys that describe the way to a vantage point; each kind takes its own."""
+"""The connection keys of a vantage point. Each kind accepts only some of them."""
 
 PATIENCE = tuple(timeouts.DEFAULTS)
 """The names in [timeouts] that the specification uses."""
@@ -39,7 +39,7 @@ _VARIABLE = re.compile(r"[A-Z_][A-Z0-9_]*")
 
 
 def _control_plane(cluster: Cluster, nodes: tuple[Node, ...], node: NodeKind) -> Iterator[Mistake]:
-    """Other distributions may keep their data outside of etcd, or hide their control plane."""
+    """Require an odd control plane only on the reference platform; others may not use or expose etcd."""
     number = sum(node.role == CONTROLPLANE for node in nodes)
     if nodes and has_conventions(cluster, node) and number % 2 == 0:
         yield Mistake(
@@ -74,7 +74,7 @@ def _kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iter
     elif named.kubernetes_secret is not None:
         yield Mistake(
             f"credentials.{cluster.kubeconfig}",
-            "kubernetes_secret, kept inside the cluster that it opens",
+            "kubernetes_secret, which cannot be read without this kubeconfig",
             "file, environment or command, for the credential that cluster.kubeconfig names",
         )
 
@@ -98,7 +98,7 @@ def _sources(credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
 
 
 _TAKES: Mapping[str, tuple[frozenset[str], frozenset[str]]] = {
-    # kind: (keys it needs, keys it may have besides)
+    # kind: (required keys, optional keys)
     "local": (frozenset(), frozenset()),
     "namespace": (frozenset({"namespace"}), frozenset({"nameservers", "whole"})),
     "ssh": (frozenset({"host"}), frozenset({"user", "identity_file"})),
@@ -117,7 +117,7 @@ def _vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec]) -> 
         for way in WAYS:
             if getattr(vantage, way) and way not in needs | may:
                 yield Mistake(
-                    f"{key}.{way}", f'a key of another kind than "{vantage.kind}"', _takes(vantage.kind)
+                    f"{key}.{way}", f'a key that does not apply to kind "{vantage.kind}"', _takes(vantage.kind)
                 )
         if name == "workstation" and vantage.kind == "ssh":
             yield Mistake(f"{key}.kind", '"ssh"', '"local" or "namespace": the suite itself runs there')
@@ -135,20 +135,20 @@ def _lab_vantage(key: str, vantage: VantageSpec) -> Iterator[Mistake]:
     for way in WAYS:
         if getattr(vantage, way) and way not in ("nameservers", "whole"):
             yield Mistake(
-                f"{key}.{way}", "a value", "nothing: the lab builds this machine and knows the way to it"
+                f"{key}.{way}", "a value", "nothing: the lab creates this machine and its connection settings"
             )
 
 
 def _lab(
     cluster: Cluster, nodes: tuple[Node, ...], vantages: Mapping[VantageName, VantageSpec]
 ) -> Iterator[Mistake]:
-    """The lab needs an address for each machine, and generates what only a build can know."""
+    """Require an address for each lab machine, and reject values that the lab build generates."""
     if cluster.provider != "lab":
         return
     for made in ("identity", "kubeconfig", "context"):
         if getattr(cluster, made) is not None:
             yield Mistake(
-                f"cluster.{made}", "a value", 'nothing: the provider "lab" makes a new one with each build'
+                f"cluster.{made}", "a value", 'nothing: the provider "lab" generates a new one with each build'
             )
     if cluster.gateway is None:
         yield Mistake("cluster.gateway", "nothing", 'an IPv4 address, which the provider "lab" needs')
@@ -167,7 +167,7 @@ def _lab(
     for each in nodes:
         if each.name in LAB_MACHINES:
             yield Mistake(
-                f"nodes[{each.name}].name", f'"{each.name}"', f"another name than {', '.join(LAB_MACHINES)}"
+                f"nodes[{each.name}].name", f'"{each.name}"', f"a name other than {', '.join(LAB_MACHINES)}"
             )
 
 
@@ -179,7 +179,7 @@ def _lab_keys(
     pools: tuple[Pool, ...],
     routes: Routes,
 ) -> Iterator[Mistake]:
-    """The lab is built from what another inventory may leave out."""
+    """Require the keys that are optional for other clusters but needed to build the lab."""
     if cluster.provider != "lab":
         return
     of_cluster = ("domain", "kubernetes_version", "node_network", "pod_network", "service_network")
@@ -215,7 +215,7 @@ def _existing(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iterat
 
 
 def _patience_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Mistake]:
-    """Other names are for the lab's units and the user's own steps, unless they look like a misspelt one."""
+    """Reject likely misspellings of timeout names. Lab units and custom steps may use any other name."""
     usual = timeouts.defaults(dns)
     for name in (name for name in usual if patience.get(name, usual[name]) is usual[name]):
         for near in difflib.get_close_matches(name, patience.keys() - {*PATIENCE}, n=1, cutoff=0.75):
@@ -232,7 +232,7 @@ def _patience(patience: Mapping[str, Timeouts]) -> Iterator[Mistake]:
             yield Mistake(
                 f"patience.{name}.every",
                 f"{one.every:g} s",
-                f"at most the {one.within:g} s of within, or nothing is seen",
+                f"at most the timeout ({one.within:g} s, set by `within`)",
             )
 
 
@@ -252,7 +252,7 @@ def _capabilities(cluster: Cluster, capabilities: Capabilities) -> Iterator[Mist
         yield Mistake(
             "capabilities.power",
             "true",
-            "false, or set cluster.identity as well: consent is given for one cluster, which must be recognised",
+            "false, or set cluster.identity as well: this permission must be tied to one cluster",
         )
 
 
@@ -262,17 +262,17 @@ def _power(cluster: Cluster, capabilities: Capabilities, power: PowerCommands | 
             yield Mistake("power", "nothing", "a table with off, on, status, which capabilities.power needs")
         return
     if cluster.provider == "lab":
-        yield Mistake("power", "a table", "nothing: the lab switches its own machines")
+        yield Mistake("power", "a table", "nothing: the lab controls the power of its own machines")
     for name in power.__slots__:
         command: tuple[str, ...] = getattr(power, name)
         if not any("{node}" in word for word in command):
             yield Mistake(
-                f"power.{name}", "a command that names no node", "a command with {node} in one of its words"
+                f"power.{name}", "a command that names no node", "a command with {node} in one of its arguments"
             )
 
 
 def _nightly(cluster: Cluster, credentials: Mapping[str, Credential], nightly: Nightly) -> Iterator[Mistake]:
-    """A night must be able to report that the cluster is down."""
+    """Validate `[nightly]`. Its credentials must be readable while the cluster is down."""
     for key, name in nightly.credentials.items():
         if name not in credentials:
             yield Mistake(f"nightly.{key}", f'"{name}"', "a name from [credentials]")
@@ -284,13 +284,13 @@ def _nightly(cluster: Cluster, credentials: Mapping[str, Credential], nightly: N
             )
     for number, window in enumerate(nightly.maintenance):
         if window.end <= window.start or window.end - window.start > LONGEST_WINDOW:
-            allowed = f"a time after start, and at most {LONGEST_WINDOW.days} days later: a window must end"
+            allowed = f"a time after start, and at most {LONGEST_WINDOW.days} days later"
             yield Mistake(f"nightly.maintenance[{number}].end", window.end.isoformat(), allowed)
     if nightly.plant_faults and cluster.provider != "lab" and cluster.identity is None:
         yield Mistake(
             "nightly.plant_faults",
             "true",
-            "false, or set cluster.identity as well: consent is given for one cluster, which must be recognised",
+            "false, or set cluster.identity as well: this permission must be tied to one cluster",
         )
 
 

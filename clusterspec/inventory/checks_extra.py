@@ -1,4 +1,4 @@
-"""Checks of `[extra]`, whose keys are free. Its values reach every report, so none may be a secret."""
+"""Checks of the free-form `[extra]` table. Its values appear in reports, so secrets are rejected."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from clusterspec.inventory.errors import looks_secret
 from clusterspec.inventory.mistake import Check, Mistake
 
 _NAMES_ONE = re.compile(r"(name|namespace|path|url|file|endpoint|credential)s?$", re.IGNORECASE)
-"""The end of a key that only says where a secret is: `secret_name`."""
+"""Matches keys that only refer to a secret, such as `secret_name`."""
 _PASSWORD_IN_URL = re.compile(r"://[^/@\s:]*:[^/@\s]+@")
 
 
@@ -18,7 +18,7 @@ def _no_secret(extra: Mapping[str, Any]) -> Iterator[Mistake]:
     for key, value in _texts("extra", dict(extra)):
         name = key.rpartition(".")[2]
         if (looks_secret(name) and not _NAMES_ONE.search(name)) or _PASSWORD_IN_URL.search(value):
-            allowed = "no secret: refer to it in [credentials]; a key that names one ends in _name"
+            allowed = "no secret: define it in [credentials] and refer to it with a key that ends in _name"
             yield Mistake(key, "a literal secret (not shown)", allowed)
 
 

@@ -30,7 +30,7 @@ def _provider(identity: Identity | None, services: Mapping[str, Service]) -> Ite
         yield Mistake(
             "identity.code_lifetime",
             f"{identity.code_lifetime:g} s",
-            f"at most {LONGEST_CODE:g} s, as RFC 6749 has it in 4.1.2",
+            f"at most {LONGEST_CODE:g} s (RFC 6749, section 4.1.2)",
         )
 
 
@@ -48,15 +48,15 @@ def _parties(identity: Identity | None, parties: Mapping[str, RelyingParty]) -> 
             yield Mistake(key, found, "the name of a folder in applications/")
         first = owners.setdefault(party.client_id, key)
         if first != key:
-            yield Mistake(f"{key}.client_id", f'"{party.client_id}", which {first} has too', "one of its own")
+            yield Mistake(f"{key}.client_id", f'"{party.client_id}", which {first} has too', "a unique client ID")
         if "openid" not in party.scopes:
             yield Mistake(
-                f"{key}.scopes", 'no "openid"', "a list with it: OpenID Connect requires this scope"
+                f"{key}.scopes", 'no "openid"', "a list that includes it: OpenID Connect requires this scope"
             )
         host = urlsplit(party.redirect_uri).hostname
         if urlsplit(party.login_start).hostname != host:
             yield Mistake(
-                f"{key}.login_start", f'"{party.login_start}"', f"an address of {host}, as redirect_uri is"
+                f"{key}.login_start", f'"{party.login_start}"', f"a URL on {host}, the host of redirect_uri"
             )
 
 

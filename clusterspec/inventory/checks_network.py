@@ -13,7 +13,7 @@ from clusterspec.inventory.mistake import Check, Mistake
 def _addresses(
     cluster: Cluster, nodes: tuple[Node, ...], vips: Vips, vantages: Mapping[VantageName, VantageSpec]
 ) -> Iterator[Mistake]:
-    """Every address is unique, and machines on the node network have an address of it."""
+    """Check that addresses are unique, and that nodes, VIPs and the gateway are in the node network."""
     lan: list[tuple[str, IPv4Address]] = [
         *((f"nodes[{node.name}].address", node.address) for node in nodes),
         *((f"vips.{name}", getattr(vips, name)) for name in vips.__slots__ if getattr(vips, name)),
@@ -27,7 +27,7 @@ def _addresses(
     for key, address in [*lan, *_vantage_addresses(vantages)]:
         first = owners.setdefault(address, key)
         if first != key:
-            yield Mistake(key, f'"{address}", which {first} has too', "an address of its own")
+            yield Mistake(key, f'"{address}", which {first} has too', "a unique address")
 
 
 def _vantage_addresses(vantages: Mapping[VantageName, VantageSpec]) -> Iterator[tuple[str, IPv4Address]]:
@@ -45,7 +45,7 @@ def _networks(cluster: Cluster) -> Iterator[Mistake]:
             yield Mistake(
                 f"cluster.{second}",
                 f'"{two}", which overlaps cluster.{first} ({one})',
-                "a network of its own",
+                "a network that overlaps no other",
             )
 
 
@@ -54,7 +54,7 @@ def _route(cluster: Cluster, routes: Routes) -> Iterator[Mistake]:
         yield Mistake(
             "routes.advertised",
             f'"{routes.advertised}"',
-            f"a part of cluster.node_network, {cluster.node_network}",
+            f"a subnet of cluster.node_network, {cluster.node_network}",
         )
 
 
@@ -76,7 +76,7 @@ def _pools_apart(pools: tuple[Pool, ...]) -> Iterator[Mistake]:
             yield Mistake(
                 f"pools[{second}].addresses",
                 f'"{two}", which overlaps "{one}" of pools[{first}]',
-                "addresses of its own",
+                "addresses that are in no other pool",
             )
 
 
@@ -95,7 +95,7 @@ def _pools_and_nodes(cluster: Cluster, nodes: tuple[Node, ...], pools: tuple[Poo
             if any(address in addresses for addresses in pool.addresses):
                 yield Mistake(
                     key,
-                    f'"{address}", which pools[{pool.name}] may give to a service',
+                    f'"{address}", which pools[{pool.name}] may assign to a Service',
                     "an address in no pool",
                 )
 
@@ -115,7 +115,7 @@ def _vips_and_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Mistake]:
     if pool is not None:
         yield Mistake(
             "vips.api",
-            f'"{vips.api}", which pools[{pool.name}] may give to a service',
+            f'"{vips.api}", which pools[{pool.name}] may assign to a Service',
             "an address in no pool",
         )
 

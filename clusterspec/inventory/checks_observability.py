@@ -16,7 +16,7 @@ def _logs(logs: Logs | None) -> Iterator[Mistake]:
         yield Mistake("logs.tenant", f'"{logs.tenant}"', 'two numbers, "ACCOUNT:PROJECT"')
     for key in ("namespace_label", "pod_label", "node_label") if logs.kind == "loki" else ():
         if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", label := getattr(logs, key)):
-            yield Mistake(f"logs.{key}", f'"{label}"', "a label of Loki: letters, digits and underscores")
+            yield Mistake(f"logs.{key}", f'"{label}"', "a Loki label name: letters, digits and underscores")
 
 
 CHECKS = (Check(_logs, ("logs",)),)

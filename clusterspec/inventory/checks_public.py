@@ -1,4 +1,4 @@
-"""Checks of the zone, the ACME authorities and the VPS."""
+"""Checks of the DNS zone, the registry, the ACME CAs and the VPS."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ def _zone(cluster: Cluster, dns: Dns | None) -> Iterator[Mistake]:
     if cluster.domain is None:
         yield Mistake("cluster.domain", "nothing", "the name of the zone, which [dns] needs")
     elif not cluster.domain.endswith(f".{dns.parent}"):
-        yield Mistake("dns.parent", f'"{dns.parent}"', f'a name above cluster.domain, "{cluster.domain}"')
+        yield Mistake("dns.parent", f'"{dns.parent}"', f'a parent domain of cluster.domain, "{cluster.domain}"')
     if not dns.nameservers:
         yield Mistake("dns.nameservers", "an empty list", "at least one name that the parent delegates to")
     if len(set(dns.nameservers)) != len(dns.nameservers):
-        yield Mistake("dns.nameservers", "a name that is there twice", "each name once")
+        yield Mistake("dns.nameservers", "a duplicate name", "each name once")
     if dns.retry > dns.refresh:
         yield Mistake(
             "dns.retry",
@@ -56,7 +56,7 @@ def _registry(registry: Registry | None) -> Iterator[Mistake]:
 def _environments(acme: Acme | None) -> Iterator[Mistake]:
     if acme is not None and acme.production.directory == acme.staging.directory:
         yield Mistake(
-            "acme.staging.directory", f'"{acme.staging.directory}"', "another one than acme.production has"
+            "acme.staging.directory", f'"{acme.staging.directory}"', "a URL other than acme.production.directory"
         )
 
 
@@ -82,7 +82,7 @@ def _lab(
                 yield Mistake(
                     f"acme.{name}.roots",
                     "a file",
-                    'nothing: the provider "lab" makes new ones with each build',
+                    'nothing: the provider "lab" generates new root certificates with each build',
                 )
 
 

@@ -20,9 +20,9 @@ def _rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Mistake]:
     elif cluster.kubeconfig is None and cluster.context is None:
         yield Mistake("cluster.context", "nothing", "a context: [rebuild] never uses the default kubeconfig")
     if rebuild.destroy is not None:
-        # Nothing could enforce these, and the owner would rely on them.
+        # These safeguards cannot be enforced for a custom command, so accepting them would mislead the user.
         for key in (key for key in ("layers", "protected", "machines") if getattr(rebuild, key)):
-            yield Mistake(f"rebuild.{key}", "a value", "nothing: `destroy` has no plan that could be judged")
+            yield Mistake(f"rebuild.{key}", "a value", "nothing: `destroy` has no Terraform plan to check it against")
     elif not rebuild.layers:
         yield Mistake("rebuild", "neither `layers` nor `destroy`", "one of them")
     else:
@@ -37,7 +37,7 @@ def _layers(rebuild: Rebuild) -> Iterator[Mistake]:
             yield Mistake("rebuild.layers", f"no {lifecycle} layer", "at least one")
     for name, number in Counter(layer.name for layer in rebuild.layers).items():
         if number > 1:
-            yield Mistake("rebuild.layers", f'"{name}" {number} times', "a name of its own for each layer")
+            yield Mistake("rebuild.layers", f'"{name}" {number} times', "a unique name for each layer")
     for layer in rebuild.layers:
         yield from _layer(layer)
 
@@ -54,11 +54,11 @@ def _commands(rebuild: Rebuild | None) -> Iterator[Mistake]:
     for key in (key for key, command in commands.items() if not command):
         yield Mistake(f"rebuild.{key}", "an empty list", "a command and its arguments")
     if rebuild.destroy and rebuild.destroy == rebuild.procedure:
-        yield Mistake("rebuild.procedure", "the command of `destroy`", "one that only builds")
+        yield Mistake("rebuild.procedure", "the command of `destroy`", "a command that only builds")
     for name, sentinel in rebuild.sentinels.items():
         if not any("{value}" in word for word in sentinel.plant):
-            allowed = "a command with {value} in one of its words"
-            yield Mistake(f"rebuild.sentinels.{name}.plant", "a command without the text", allowed)
+            allowed = "a command with {value} in one of its arguments"
+            yield Mistake(f"rebuild.sentinels.{name}.plant", "a command without the placeholder", allowed)
 
 
 def _layer(layer: RebuildLayer) -> Iterator[Mistake]:

@@ -1,4 +1,4 @@
-"""The file that ``cluster.roadmap`` names is a roadmap."""
+"""Checks that ``cluster.roadmap`` points to a valid roadmap file."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The nodes, the networks and the access to a cluster. The string below a field is its explanation in the reference."""
+"""Inventory tables for nodes, networks and cluster access. Field docstrings become the reference."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ VantageName = Literal["workstation", "vps", "internet"]
 
 
 class Table:
-    """A table of the file; it accepts only its own keys."""
+    """Base class of inventory tables. Unknown keys are rejected."""
 
     __slots__ = ()
     __pydantic_config__: ClassVar[dict[str, Any]] = {"extra": "forbid", "hide_input_in_errors": True}
@@ -37,9 +37,9 @@ class PromisedBackup(Table):
     """Data that must have a recent backup."""
 
     data: DataPattern
-    """claims and databases by `"namespace/name"`, in which `*` stands for any text; or `"etcd"`"""
+    """PVCs and databases by `"namespace/name"`, in which `*` stands for any text; or `"etcd"`"""
     max_age: kinds.LongDuration
-    """the greatest age of their last backup"""
+    """the maximum age of the latest backup"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,17 +52,17 @@ class Cluster(Table):
     provider: Literal["lab", "existing"] = "existing"
     """`"lab"` builds the lab, `"existing"` attaches to a running cluster"""
     domain: kinds.Domain | None = None
-    """the zone of the cluster's host names; `[dns]` needs it"""
+    """the DNS zone of the cluster's hostnames; required by `[dns]`"""
     kubernetes_version: kinds.Version | None = None
-    """the Kubernetes version that the API server reports; the run ends at once if it reports another"""
+    """the expected Kubernetes version; the run stops immediately if the API server reports a different one"""
     node_network: kinds.Network | None = None
     """the network of the machines; it contains all nodes, VIPs and pools"""
     pod_network: kinds.Network | None = None
-    """the pod network (with dual stack: that of IPv4); overlaps no other"""
+    """the pod CIDR (IPv4 on a dual-stack cluster); must not overlap the other networks"""
     service_network: kinds.Network | None = None
-    """the Service network (likewise); overlaps no other"""
+    """the Service CIDR (IPv4 on a dual-stack cluster); must not overlap the other networks"""
     gateway: kinds.Address | None = None
-    """the router of the node network; the lab needs it"""
+    """the default gateway of the node network; required in the lab"""
     identity: kinds.Uuid | None = None
     """UID of the namespace `kube-system`; it pins the file to one cluster. Without it disruptive scenarios are
     refused. Not allowed in the lab, which gets a new UID with each build"""
@@ -71,35 +71,41 @@ class Cluster(Table):
     `identity`, only read-only scenarios run. The lab generates its own"""
     days_left: kinds.Count = 21
     """the minimum remaining validity, in days, of the certificates of the API, the kubelets, etcd and webhooks, and of
-    tokens and keys; nothing may be full within this time either"""
+    tokens and keys; also the period in which no storage may fill up"""
     idle_workloads: tuple[kinds.Namespaced, ...] = ()
     """the Deployments and StatefulSets that are scaled to 0 on purpose"""
     context: kinds.Text | None = None
-    """the context of the kubeconfig; default: the one that is current when the run begins. Without `kubeconfig` it is
-    looked up as by kubectl, in `$KUBECONFIG` or `~/.kube/config`"""
+    """the kubeconfig context; default: the current context when the run starts.
+
+    Without `kubeconfig`, the context is looked up in `$KUBECONFIG` or `~/.kube/config`, as kubectl does
+    """
     planned: tuple[kinds.Text, ...] = ()
-    """what is not built on this cluster yet: scenarios by their id, feature (`"platform/backups"`) or chapter. They run
-    in their profile, and are *planned* instead of red; the report says when one passes"""
+    """scenarios that this cluster does not implement yet, by ID, feature (`"platform/backups"`) or category.
+
+    They still run in their profile, but a failure counts as *planned*; the report says when one passes
+    """
     variants: tuple[kinds.Label, ...] = ()
     """only in the lab: its [variants](../docs/lab.md#variants), such as `"owner"`"""
     roadmap: kinds.Roadmap | None = None
-    """the [roadmap](../docs/roadmap.md) in the report: `"platform"`, which is shipped, or your own file"""
+    """the [roadmap](../docs/roadmap.md) in the report: the built-in `"platform"`, or your own file"""
     preloaded_images: tuple[kinds.Text, ...] = ()
-    """images that no registry has, because they are loaded on the nodes: patterns in which `*` stands for any text"""
+    """images that are preloaded on the nodes and exist in no registry; `*` matches any text"""
     optional_nodes: tuple[kinds.NodeSelector, ...] = ()
-    """nodes that may be away, such as laptops: by name (`"laptop-*"`), `"label:KEY=VALUE"` or `"taint:KEY"`. A rollout
+    """nodes that may be down, such as laptops: by name (`"laptop-*"`), `"label:KEY=VALUE"` or `"taint:KEY"`. A rollout
     that they block is still a problem"""
     disabled_rules: tuple[kinds.Word, ...] = ()
     """the reasons of [findings](../docs/findings.md) that are not reported, on any object"""
     operators: tuple[kinds.File, ...] = ()
-    """files with your own [entries about operators](../docs/operators.md)"""
+    """files with your own [operator definitions](../docs/operators.md)"""
     conventions: kinds.Flag | None = None
-    """`true`: the cluster is the roadmap's platform, so its [conventions](../docs/layers.md) apply and its products
-    must exist. Default: `true` with `node.services`, otherwise `false`"""
+    """`true`: the cluster is the reference platform, so [platform-specific](../docs/layers.md) checks apply and its components must be installed.
+
+    Default: `true` if `node.services` is set, otherwise `false`
+    """
     promised_backups: tuple[PromisedBackup, ...] = ()
-    """the claims and databases that must have a [backup](../docs/backups.md)"""
+    """the PVCs and databases that must have a [backup](../docs/backups.md)"""
     failure_domains: tuple[kinds.Word, ...] = ()
-    """labels of nodes, such as `"topology.kubernetes.io/zone"`: workloads and data must also
+    """node labels, such as `"topology.kubernetes.io/zone"`: workloads and data must also
     [survive the loss](../docs/risks.md#what-if-a-zone-is-lost) of any one value of each"""
     built: tuple[kinds.Text, ...] = ()
     """the reverse of `planned`: scenarios tagged `@planned` that must pass on this cluster. They keep their profile"""
@@ -135,7 +141,7 @@ class NodeKind(Table):
 
 
 def has_conventions(cluster: Cluster, node: NodeKind) -> bool:
-    """Return whether these tables say that the cluster is the roadmap's platform."""
+    """Return whether the cluster is the reference platform, to which platform-specific checks apply."""
     if cluster.conventions is not None:
         return cluster.conventions
     # The tables of a `Strict` inventory raise for a key that is left out.
@@ -147,7 +153,7 @@ class Vips(Table):
     """The virtual IP addresses."""
 
     api: kinds.Address | None = None
-    """the API VIP, held by one of the control-plane nodes; in no pool"""
+    """the API VIP, held by one of the control-plane nodes; must be outside every pool"""
     ingress: kinds.Address | None = None
     """the ingress controller's load balancer address, from one of the pools"""
     dns: kinds.Address | None = None
@@ -171,20 +177,20 @@ class Routes(Table):
     """The route that the cluster advertises on the tailnet."""
 
     advertised: kinds.Network | None = None
-    """the network that the control-plane nodes advertise on the tailnet; by it the VPS reaches the VIPs and pools"""
+    """the subnet route that the control-plane nodes advertise so that the VPS can reach the VIPs and pools"""
 
 
 @dataclass(frozen=True, slots=True)
 class VantageSpec(Table):
-    """A vantage point: how it is reached, and its addresses."""
+    """A vantage point: a machine or network namespace from which requests are sent."""
 
     kind: Literal["local", "namespace", "ssh"]
     """`"local"`: this machine. `"namespace"`: a network namespace of this machine. `"ssh"`: another machine (not for
     `workstation`)"""
     namespace: kinds.Text | None = None
-    """its name under `/run/netns`; `namespace` needs it, except in the lab, which creates its own"""
+    """the namespace's name under `/run/netns`; required for kind `namespace`, except in the lab"""
     host: kinds.Domain | None = None
-    """for `ssh`, which needs it: the host"""
+    """for `ssh`: the host (required)"""
     user: kinds.User | None = None
     """for `ssh`: the user; default: as in your ssh configuration"""
     identity_file: kinds.File | None = None
@@ -195,7 +201,7 @@ class VantageSpec(Table):
     """the public address of `vps` and `internet`; without it, scenarios that need it are unsupported. The lab assigns
     it to the machine that it builds"""
     tailnet_address: kinds.Address | None = None
-    """for `vps`: its address on the tailnet; the lab needs it"""
+    """for `vps`: the tailnet address; required in the lab"""
     whole: kinds.Flag = False
     """for `namespace`: `true` if a lab machine runs in it (it has a PID 1 of its own): commands then run on that
     machine, with its files, and not only in its network"""
@@ -203,14 +209,14 @@ class VantageSpec(Table):
 
 @dataclass(frozen=True, slots=True)
 class Probe(Table):
-    """The privileged DaemonSet by which the suite runs commands on single nodes."""
+    """The privileged DaemonSet that the suite uses to run commands on individual nodes."""
 
     namespace: kinds.Label
     """the DaemonSet's namespace"""
     image: kinds.Text
     """an image with BusyBox"""
     daemonset: kinds.Label
-    """its name"""
+    """the DaemonSet's name"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -218,25 +224,25 @@ class Waiting(Timeouts, Table):
     """One entry of `[timeouts]`."""
 
     within: kinds.Duration
-    """the condition must hold after this time at the latest"""
+    """the maximum time to wait for the condition"""
     every: kinds.Duration = 0.5
-    """the interval between two observations"""
+    """the polling interval"""
     hold: kinds.DurationOrNone = 0.0
-    """the condition must then hold without interruption for this time"""
+    """how long the condition must then stay true"""
 
 
 @dataclass(frozen=True, slots=True)
 class Capabilities(Table):
-    """What the suite may do to this cluster. Everything is forbidden by default."""
+    """The disruptive actions that are allowed on this cluster. All are forbidden by default."""
 
     rebuild: kinds.Flag = False
-    """destroy the cluster and build it anew; only the lab"""
+    """destroy and rebuild the cluster; lab only"""
     power: kinds.Flag = False
-    """switch machines off and on; an existing cluster needs `cluster.identity` and `[power]` for it"""
+    """power machines off and on; on an existing cluster, requires `cluster.identity` and `[power]`"""
     blackout: kinds.Flag = False
     """switch all nodes off at once; needs `power`"""
     processes: kinds.Flag = False
-    """stop and pause single services of a machine; only the lab"""
+    """stop and pause individual services on a machine; lab only"""
     reboot: kinds.Flag = False
     """reboot a worker through Talos' API"""
 
@@ -247,16 +253,16 @@ class Capabilities(Table):
 
 @dataclass(frozen=True, slots=True)
 class Accepted(Table):
-    """Findings that fail no scenario, until a date."""
+    """Accepted findings, which do not fail a scenario until the entry expires."""
 
     object: kinds.ObjectName
     """the object, as the finding names it; `*` stands for any text"""
     finding: kinds.Word
-    """the word after the object in the finding; likewise"""
+    """the finding's reason, which is printed after the object; `*` matches any text"""
     reason: kinds.Text
-    """why it is accepted"""
+    """why the finding is accepted"""
     expires: kinds.Day
-    """the last day on which it is accepted"""
+    """the last day on which the finding is accepted"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -278,4 +284,4 @@ Patiences = Annotated[
     ),
     Field(description='a duration such as "30s", or a table with within, every, hold'),
 ]
-"""A patience in the file: a table, or only its `within`."""
+"""A timeout as written in the file: a table, or a duration as shorthand for `within`."""

@@ -1,4 +1,4 @@
-"""The pod network. The string below a field is its explanation in the reference."""
+"""Inventory tables for the CNI plugin. Field docstrings become the reference."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from clusterspec.inventory.cluster import Table
 
 @dataclass(frozen=True, slots=True)
 class Cilium(Table):
-    """Cilium; the defaults are those of its chart."""
+    """Cilium settings. The defaults match the Helm chart."""
 
     replaces_kube_proxy: kinds.Flag
-    """`true`: the agents translate Services, and no kube-proxy runs (`kubeProxyReplacement`)"""
+    """`true`: Cilium handles Service traffic and kube-proxy does not run (`kubeProxyReplacement`)"""
     namespace: kinds.Label = "kube-system"
-    """the namespace of its agents and its operator"""
+    """the namespace of the Cilium agents and operator"""
     agent: kinds.Label = "cilium"
     """the DaemonSet of the agents"""
     operator: kinds.Label = "cilium-operator"
@@ -24,9 +24,9 @@ class Cilium(Table):
 
 @dataclass(frozen=True, slots=True)
 class Cni(Table):
-    """The network plugin."""
+    """The CNI plugin."""
 
     enforces_policies: kinds.Flag = False
-    """`true` if it enforces NetworkPolicies, as Cilium and Calico do, and flannel does not"""
+    """`true` if the plugin enforces NetworkPolicies (Cilium and Calico do; flannel does not)"""
     cilium: Cilium | None = None
     """[Cilium](../docs/cilium.md), if that is the plugin"""

@@ -1,4 +1,4 @@
-"""A command of the owner in a message. Any of its words may be a secret, so only known ones are shown."""
+"""Redact user commands for display. Any argument may be a secret, so only known-safe ones are shown."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _KNOWN = frozenset(
 
 
 def shown(command: Sequence[str], root: Path) -> str:
-    """Return the program, the names of options, files of the checkout and usual verbs; `HIDDEN` for other words."""
+    """Format a command, hiding all but the program, option names, checkout files and common verbs."""
     if not command:
         return ""
     words = [command[0] if _PLAIN.fullmatch(command[0]) else HIDDEN]

@@ -1,4 +1,4 @@
-"""Restore drills. The string below a field is its explanation in the reference."""
+"""The inventory table for restore tests. Field docstrings become the reference."""
 
 from __future__ import annotations
 
@@ -13,17 +13,16 @@ class Drills(Table):
     """Scenarios that restore a backup (`docs/drills.md`)."""
 
     without_isolation: tuple[kinds.Text, ...] = ()
-    """consent to start these workloads on a copy although no NetworkPolicy is seen to hold it back, such as
-    `["wiki/wiki", "media/*"]`; the copy has the credentials of the original"""
+    """workloads that may start on restored data even if NetworkPolicy isolation cannot be confirmed, such as `["wiki/wiki", "media/*"]`; the restored workload has the original's credentials"""
     storage_class: kinds.Text | None = None
-    """the StorageClass of the copies; by default that of the source"""
+    """the StorageClass for restored volumes; default: the source volume's class"""
     image: kinds.Text = "busybox:1.37"
-    """an image with BusyBox, in which the files that Velero has restored are read"""
+    """an image with BusyBox, used to read the files that Velero restores"""
     per_night: kinds.Count = 1
-    """how many drills a night takes in turn, beside those that have failed"""
+    """the number of restore tests per nightly run, in rotation; failed tests are repeated in addition"""
     gitea: kinds.Namespaced | None = None
-    """Gitea's claim, if its files have a backup: the platform's drill then restores it"""
+    """Gitea's PVC, if it is backed up; the platform restore test then includes it"""
     powerdns: kinds.Namespaced | None = None
-    """the claim of PowerDNS' database, if that has a backup: the platform's drill then restores it"""
+    """the PVC of the PowerDNS database, if it is backed up; the platform restore test then includes it"""
     identity_provider: kinds.Namespaced | None = None
-    """the claim of Keycloak's embedded database, if that has a backup: the platform's drill then restores it"""
+    """the PVC of Keycloak's embedded database, if it is backed up; the platform restore test then includes it"""

@@ -11,15 +11,15 @@ from clusterspec.inventory.problem import Problem
 _SECRET = re.compile(r"pass(word|wd|phrase)|token|secret|private_?key|api_?key", re.IGNORECASE)
 _PRIVATE_SECTION = "credentials"
 HAS_NO = "the inventory has no "
-"""How every sentence about something that is left out begins."""
+"""The prefix of every message about an omitted section or key."""
 _LONGEST = 60
 _HUGE = 10**18
-"""Python cannot write an integer of more than 4300 digits."""
+"""Larger numbers are not printed, because Python cannot format integers of more than 4300 digits."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class InventoryError:
-    """One error of one file. ``key`` is the place in it; empty if the error concerns the whole file."""
+    """A validation error. ``key`` is the invalid key, or empty if the error concerns the whole file."""
 
     file: str
     key: str
@@ -47,7 +47,7 @@ class InventoryErrors(Problem):
 
 
 class LeftOut(LookupError):
-    """An optional part that the inventory's file omits was read. what: as "[dns]", or "second worker"."""
+    """Raised on access to a part that the inventory omits, such as "[dns]" or "second worker"."""
 
     def __init__(self, what: str) -> None:
         super().__init__(f"{HAS_NO}{what}")
@@ -59,7 +59,7 @@ def looks_secret(key: str) -> bool:
 
 
 def shown(key: str, raw: object) -> str:
-    """A value as an error shows it: shortened, and only its type where it may be a secret."""
+    """Format a value for an error: truncated, or reduced to its type if it may be a secret."""
     if looks_secret(key) or key.partition(".")[0] == _PRIVATE_SECTION:
         return f"{_type(raw)} (not shown)"
     if isinstance(raw, str) and "@" in raw:

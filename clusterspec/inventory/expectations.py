@@ -1,4 +1,4 @@
-"""The keys of ``[cluster]`` that the rules about objects read."""
+"""The ``[cluster]`` keys that configure the health rules."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ from clusterspec.health.settings.expectations import Expectations
 from clusterspec.inventory.cluster import Cluster
 
 KEYS = ("optional_nodes", "idle_workloads", "operators", "disabled_rules", "promised_backups", "ca_file")
-"""Those that `clusterspec check` takes from a file."""
+"""The keys that `clusterspec check` reads from an inventory."""
 
 
 def expectations_of(cluster: Cluster) -> Expectations:
-    """Return them as a snapshot takes them."""
+    """Convert the `[cluster]` table to the expectations of a snapshot."""
     longest_first = sorted(cluster.promised_backups, key=lambda promise: -promise.max_age)
     return Expectations(
         optional_nodes=cluster.optional_nodes,

@@ -29,7 +29,7 @@ class Key(NamedTuple):
 
 @functools.cache
 def adapter(hint: Any) -> TypeAdapter[Any]:
-    """The adapter of pydantic, which reads and writes values of a type."""
+    """Return the pydantic adapter that validates and serializes a type."""
     return TypeAdapter(hint)
 
 
@@ -64,7 +64,7 @@ def is_list(hint: Any) -> bool:
 
 
 def is_named(hint: Any) -> bool:
-    """Whether the type is a table whose keys are free names."""
+    """Whether the type is a mapping with user-chosen keys, such as `[services]`."""
     return get_origin(bare(hint)) is collections.abc.Mapping
 
 
@@ -78,13 +78,13 @@ def hint_at(place: Place) -> Any:
 
 
 def names_at(place: Place) -> list[str]:
-    """The keys that the table at a place may have."""
+    """Return the allowed keys of the table at a path."""
     kind = bare(hint_at(place))
     return list(get_args(get_args(kind)[0])) if is_named(kind) else list(keys(kind))
 
 
 def item(place: Place) -> Place:
-    """The smallest optional part around a path: an item of a list, a named table, or the section."""
+    """Return the path of the nearest enclosing list item, named table or section."""
     ends = [number for number in range(1, len(place) + 1) if _collects(place[: number - 1])]
     return place[: max(ends, default=1)]
 

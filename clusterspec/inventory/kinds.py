@@ -60,7 +60,7 @@ class AddressRange:
 
 
 def _wrong(*, found: str = "", allowed: str = "") -> PydanticCustomError:
-    """An error with its own text for what was found or what is allowed."""
+    """Build a validation error with a custom description of the actual or the allowed value."""
     return PydanticCustomError("wrong", "not allowed", {"found": found, "allowed": allowed})
 
 
@@ -71,7 +71,7 @@ def _text(raw: object) -> str:
 
 
 def _day(raw: object) -> date:
-    """A number would be read as seconds since 1970."""
+    """Parse a date. Reject numbers, which pydantic would read as Unix timestamps."""
     return raw if isinstance(raw, date) else date.fromisoformat(_text(raw))
 
 
@@ -109,12 +109,12 @@ def _url(text: str, schemes: tuple[str, ...] = ("https",)) -> str:
 def _uuid(text: str) -> str:
     parsed = str(uuid.UUID(text))
     if parsed != text:
-        raise _wrong(allowed=f'the usual form: "{parsed}"')
+        raise _wrong(allowed=f'the canonical form: "{parsed}"')
     return text
 
 
 def _seconds(raw: object) -> float:
-    """As Go and Kubernetes write a duration, and with the days and weeks of Prometheus and of zone files."""
+    """Parse a Go-style duration to seconds. Also accept days and weeks, as Prometheus does."""
     if (seconds := durations.parse(_text(raw).strip())) is None:
         raise ValueError
     return seconds
@@ -133,7 +133,7 @@ def _age(raw: object) -> float:
 
 
 def _relative(name: str) -> str:
-    """In lower case, since the DNS ignores case, and without the dot of the root, with which dig prints a name."""
+    """Lowercase a DNS name and remove its trailing dot."""
     if len(name := name.removesuffix(".")) > _LONGEST_NAME:
         raise ValueError
     return name.lower()
@@ -152,7 +152,10 @@ def _emit_duration(seconds: float) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Origin:
-    """The context of a validation. folder: where relative paths start. destroyed: files need not exist."""
+    """The validation context.
+
+    folder: the base of relative paths. destroyed: referenced files need not exist.
+    """
 
     folder: Path
     destroyed: bool = False
@@ -166,7 +169,7 @@ def _placed(path: Path, info: ValidationInfo, fits: Callable[[Path], bool], what
         with suppress(FileNotFoundError, NotADirectoryError):
             path.stat()  # since Python 3.14, is_file and is_dir hide why a path is unusable
         found = f'"{path}", which is not a {what}'
-    except (OSError, RuntimeError, ValueError) as error:  # too long, of an unknown user, with a NUL
+    except (OSError, RuntimeError, ValueError) as error:  # too long, unknown ~user, or NUL byte
         found = f"a path that cannot be used ({getattr(error, 'strerror', None) or error})"
     raise _wrong(found=found)
 
@@ -188,7 +191,7 @@ def _folder(path: Path, info: ValidationInfo) -> Path:
 
 
 def _command(words: tuple[str, ...], info: ValidationInfo) -> tuple[str, ...]:
-    """No shell expands the words, and the command may run in any folder."""
+    """Make path arguments absolute, because the command runs without a shell and in any directory."""
     if not words:
         raise ValueError
     folder = cast("Origin", info.context).folder
@@ -259,12 +262,12 @@ DurationOrNone = Annotated[
     float, _SECONDS, _WRITTEN, Field(description='a duration such as "0s", "500ms" or "30s"')
 ]
 Url = Annotated[
-    Text, AfterValidator(_url), Field(description='an address with "https://" and without a user')
+    Text, AfterValidator(_url), Field(description='an "https://" URL without a user name')
 ]
 WebUrl = Annotated[
     Text,
     AfterValidator(lambda text: _url(text, ("http", "https"))),
-    Field(description='an address with "http://" or "https://" and without a user'),
+    Field(description='an "http://" or "https://" URL without a user name'),
 ]
 _UUID = "a UUID, as `kubectl get namespace kube-system` shows it"
 Uuid = Annotated[Text, AfterValidator(_uuid), Field(description=_UUID)]

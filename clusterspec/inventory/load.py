@@ -25,7 +25,7 @@ from clusterspec.text import clean, listed
 FORMAT = Format("inventory")
 _ALLOWED = "an inventory: a TOML file in UTF-8"
 _OF_A_CHECK = {"accepted": "accepted", **{key: f"cluster.{key}" for key in expectations.KEYS}}
-"""The keys that a check reads, with their paths."""
+"""The keys that `clusterspec check` reads, with their full paths."""
 _EXPECTED = (
     "[expected] is ignored, since pins name each scenario: delete it, and run `clusterspec report pin`"
 )
@@ -41,7 +41,7 @@ def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] =
     """Read one inventory. Relative paths in it start at its own folder.
 
     destroyed: a rebuild may have removed files that it names, such as the kubeconfig.
-    note: receives a sentence about what is accepted but has no effect any more; by default, standard error does.
+    note: receives warnings about settings that have no effect; the default prints them to standard error.
 
     Raises:
         InventoryErrors: all errors at once, in the order of the sections in ``inventories/README.md``.
@@ -55,7 +55,7 @@ def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] =
 
 
 def checked(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
-    """Return the inventory of a parsed document that is, or will be, at this path. Raises as `load`."""
+    """Validate a parsed document as if it were stored at `path`. Raises InventoryErrors."""
     _refuse_newer(document, path)
     fields, twice = spellings.as_fields(FORMAT.versioned(_with_name(document)))
     sections, mistakes = read(fields, Origin(path.absolute().parent, destroyed))
@@ -75,7 +75,7 @@ def _with_name(document: dict[str, object]) -> dict[str, object]:
 
 
 def describes_cluster(path: Path) -> bool:
-    """Return whether a file has more than settings for checks and nightly runs. Raises as `load`."""
+    """Return whether a file has more than settings for checks and nightly runs. Raises InventoryErrors."""
     document = _toml(path)
     sections = keys(Inventory).keys() - {KEY, "cluster", "accepted", "nightly", "credentials"}
     return bool(sections & document.keys() or _table(document, "cluster").keys() - _OF_A_CHECK.keys())
@@ -84,7 +84,7 @@ def describes_cluster(path: Path) -> bool:
 def _refuse_newer(document: dict[str, object], path: Path) -> None:
     version = document.get(KEY)
     if type(version) is int and FORMAT.version < version < sys.maxsize:
-        # Its other differences would only hide this cause.
+        # Report only the version: errors about the newer format's keys would hide the cause.
         allowed = f"{FORMAT.version}; a newer inventory needs a newer clusterspec"
         raise InventoryErrors([InventoryError(str(path), KEY, str(version), allowed)])
 
@@ -100,14 +100,14 @@ def _errors(mistakes: list[Mistake], document: dict[str, object], path: Path) ->
 
 
 def accepted(path: Path) -> tuple[Accepted, ...]:
-    """Return the tables ``[[accepted]]`` of a file. Raises as `for_check`."""
+    """Return the tables ``[[accepted]]`` of a file. Raises InventoryErrors."""
     return for_check(path).accepted
 
 
 def for_check(path: Path, *, note: Callable[[str], object] = _tell) -> Inventory:
-    """Return an inventory with only what `clusterspec check` takes from a file. Raises as `load`.
+    """Return an inventory with only what `clusterspec check` takes from a file. Raises InventoryErrors.
 
-    A misspelt or misplaced key is an error anywhere, since it may be one of these. Other values are not looked at:
+    A misspelt or misplaced key is an error anywhere, since it may be one of these. Other values are not validated:
     the files and credentials of a run need not exist. note: as for `load`.
     """
     document = _toml(path)
@@ -120,25 +120,25 @@ def for_check(path: Path, *, note: Callable[[str], object] = _tell) -> Inventory
         for table in (spellings.TIMEOUTS, spellings.FIELD)
         if "ca_file" in _table(document, table)
     ]
-    # A file that is no whole inventory may serve another program too, as Ansible's inventory.toml does.
+    # A partial inventory may be shared with another program, such as Ansible's inventory.toml.
     foreign = [each for each in found if "name" not in stated and _resembles_nothing(each, document)]
     if wrong := [each for each in found if each not in foreign or len(found) > MOST]:
         raise _errors(wrong, document, path)
     if foreign:
-        note(f"{path}: no inventory has {listed([each.key for each in foreign])}, so that is ignored")
+        note(f"{path}: ignoring unknown keys: {listed([each.key for each in foreign])}")
     _name_extra(document, path, note)
     keys_of_check = {key: stated[key] for key in expectations.KEYS if key in stated}
     return checked({"cluster": keys_of_check, "accepted": document.get("accepted", [])}, path)
 
 
 def _resembles_nothing(mistake: Mistake, document: dict[str, object]) -> bool:
-    """Whether it is an unknown section without a hint, and without a key that a check reads."""
+    """Return whether an unknown section resembles no known one and has no key that `check` reads."""
     inner = _table(document, mistake.key).keys()
     return mistake.key in document and mistake.found == UNKNOWN_KEY and inner.isdisjoint(_OF_A_CHECK)
 
 
 def _name_extra(document: dict[str, object], path: Path, note: Callable[[str], object]) -> None:
-    """`[extra]` takes any key, so also one that was appended to the file."""
+    """Warn about settings that landed in `[extra]`, typically by being appended to the file."""
     for key in filter(_OF_A_CHECK.__contains__, _table(document, "extra")):
         note(f'{path}: only your own scenarios read extra.{key}; did you mean "{_OF_A_CHECK[key]}"?')
 

@@ -1,4 +1,4 @@
-"""What was meant by a key that its table does not have: a similar key there, or one of another table."""
+"""Suggestions for an unknown key: a similar key in the same table, or a key of another table."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from clusterspec.inventory.spellings import FIELD, TIMEOUTS
 _LONGEST = 100
 _VERY_SIMILAR = 0.8
 _MOST_HOMES = 3
-"""A key of more tables, such as `name`, does not tell which one was meant."""
-_OF_OTHER_FILES = {"operator": "it belongs in a file of its own, which cluster.operators names"}
+"""A key that occurs in more tables than this, such as `name`, is too ambiguous for a suggestion."""
+_OF_OTHER_FILES = {"operator": "it belongs in a separate file, listed in cluster.operators"}
 
 
 def near(place: Place, cutoff: float = 0.6) -> list[str]:
@@ -25,7 +25,7 @@ def near(place: Place, cutoff: float = 0.6) -> list[str]:
 
 
 def elsewhere(place: Place, value: object) -> str:
-    """Return a hint at another table; "" if there is none, or a key of the same table is more likely."""
+    """Suggest another table for a key; return "" if none fits or a typo is more likely."""
     name = str(place[-1])
     if name in _OF_OTHER_FILES and isinstance(value, list) and _keys_of(cast("object", value)):
         return _OF_OTHER_FILES[name]
@@ -48,13 +48,13 @@ def _similar(name: str, known: Sequence[str], cutoff: float) -> list[str]:
 
 
 def _keys_of(value: object) -> set[str]:
-    """Return those of a table, or of the first of a list of tables."""
+    """Return the keys of a table, or of the first table in a list."""
     first = next(iter(cast("list[object]", value)), None) if isinstance(value, list) else value
     return {*cast("dict[str, object]", first)} if isinstance(first, dict) else set()
 
 
 def _with_the_keys_of(value: object) -> list[str]:
-    """A table under any name shows by its keys what it is."""
+    """Return the paths of the schema tables that have exactly the same keys as `value`."""
     written = _keys_of(value)
     return [path for path, table in _tables(Inventory) if written and written == keys(table).keys()]
 

@@ -20,10 +20,10 @@ class Mistake(NamedTuple):
 
 
 class Check(NamedTuple):
-    """A comparison of sections.
+    """A validation that compares inventory sections.
 
-    Of those in ``whole`` every item must have been read, because the check counts or looks something up,
-    and half a list would bring false errors.
+    The check is skipped if a section in ``whole`` has an invalid item, because counting or searching a partial list
+    would report false errors.
     """
 
     compare: Callable[..., Iterator[Mistake]]

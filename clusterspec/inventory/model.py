@@ -65,7 +65,7 @@ from clusterspec.inventory.talos import Talos
 
 @dataclass(frozen=True, slots=True)
 class LabAddresses:
-    """The addresses of the machines beside the nodes, which the lab builds too."""
+    """The addresses of the lab machines that are not Kubernetes nodes."""
 
     gateway: IPv4Address
     workstation: IPv4Address
@@ -95,7 +95,7 @@ class Inventory(Table):
     routes: Routes = field(default_factory=Routes)
     """the route that the cluster advertises on the tailnet"""
     vantages: Mapping[VantageName, VantageSpec] = field(default_factory=dict[VantageName, VantageSpec])
-    """the vantage points; without `workstation`, that is this machine"""
+    """the machines from which requests are sent; `workstation` defaults to this machine"""
     dns: Dns | None = None
     """the cluster's DNS zone and its delegation"""
     ingress: Ingress | None = None
@@ -103,7 +103,7 @@ class Inventory(Table):
     storage: Storage | None = None
     """the default StorageClass"""
     acme: Acme | None = None
-    """the ACME authorities of the public names"""
+    """the ACME CAs that issue certificates for public hostnames"""
     internal_ca: InternalCa = field(default_factory=InternalCa)
     """the internal certificate authority"""
     vps: Vps | None = None
@@ -111,13 +111,13 @@ class Inventory(Table):
     vault: Vault = field(default_factory=Vault)
     """Vault"""
     backups: Backups = field(default_factory=lambda: ASSUMED_BACKUPS)
-    """the CronJobs that take snapshots; without it, those with the default names, as far as they exist"""
+    """the snapshot CronJobs; default: the CronJobs with the default names, if they exist"""
     identity: Identity | None = None
     """the identity provider"""
     relying_parties: Mapping[str, RelyingParty] = field(default_factory=dict[str, RelyingParty])
     """the applications that sign users in at the identity provider"""
     repository: Repository | None = None
-    """the owner's repository of manifests"""
+    """your manifest repository"""
     gitops: Gitops | None = None
     """Flux"""
     registry: Registry | None = None
@@ -127,21 +127,21 @@ class Inventory(Table):
     credentials: Mapping[str, Credential] = field(default_factory=dict[str, Credential])
     """where each secret is stored"""
     probe: Probe | None = None
-    """the DaemonSet by which the suite runs commands on single nodes"""
+    """the DaemonSet that runs commands on individual nodes"""
     patience: Mapping[str, Patiences] = field(default_factory=dict[str, Waiting])
     """how long the suite waits for each condition; each has a default"""
     capabilities: Capabilities = field(default_factory=Capabilities)
-    """what the suite may do to this cluster"""
+    """the disruptive actions that are allowed on this cluster"""
     power: PowerCommands | None = None
-    """commands that switch the nodes of an existing cluster"""
+    """commands that power the nodes of an existing cluster off and on"""
     nightly: Nightly = field(default_factory=Nightly)
-    """runs that a timer starts"""
+    """scheduled nightly runs"""
     rebuild: Rebuild | None = None
-    """how the owner builds the cluster"""
+    """how to destroy and rebuild the cluster"""
     extra: Mapping[str, Any] = field(default_factory=dict[str, Any])
     """any keys and tables for [your own scenarios](../docs/your-scenarios.md), but no secret"""
     accepted: tuple[Accepted, ...] = ()
-    """findings that fail no scenario"""
+    """accepted findings, which do not fail a scenario"""
     metrics: Metrics | None = None
     """Prometheus"""
     alerts: Alerts | None = None
@@ -153,7 +153,7 @@ class Inventory(Table):
     dashboards: Dashboards | None = None
     """Grafana"""
     cni: Cni = field(default_factory=Cni)
-    """the network plugin"""
+    """the CNI plugin"""
     talos: Talos | None = None
     """the version and the extensions of Talos"""
     tailnet: Tailnet | None = None
@@ -161,9 +161,9 @@ class Inventory(Table):
     sign_in: SignIn | None = None
     """sign-in at any provider, and a test account"""
     out_of_reach: OutOfReach = field(default_factory=OutOfReach)
-    """what the workstation cannot reach or run"""
+    """the endpoints and programs that are unavailable on the workstation"""
     drills: Drills = field(default_factory=Drills)
-    """scenarios that restore a backup"""
+    """restore tests"""
     rotation: Rotation | None = None
     """a password that a scenario may change"""
 
@@ -178,12 +178,12 @@ class Inventory(Table):
 
     @property
     def timeouts(self) -> Mapping[str, Patiences]:
-        """`timeouts`, by the name of its section."""
+        """The `[timeouts]` section; an alias of the `patience` field."""
         return self.patience
 
     @property
     def conventions(self) -> bool:
-        """Whether the cluster is the roadmap's platform: its conventions apply, and its products must exist."""
+        """Whether the cluster is the reference platform, to which platform-specific checks apply."""
         return has_conventions(self.cluster, self.node)
 
     @property
@@ -204,7 +204,7 @@ class Inventory(Table):
 
     @property
     def pod_nodes(self) -> Workers:
-        """The nodes that run applications: the workers, or else, off the roadmap's platform, the control plane."""
+        """The workers; without workers and outside the reference platform, the control-plane nodes."""
         return self.workers if self.workers or self.conventions else Workers(self.controlplanes)
 
     @property
@@ -229,7 +229,7 @@ class Inventory(Table):
     @property
     def resolver(self) -> str:
         """The first DNS resolver of the nodes. Raises LeftOut."""
-        return self._given(next(iter(self.node.resolvers), None), "node.resolvers")
+        return self._require(next(iter(self.node.resolvers), None), "node.resolvers")
 
     @property
     def own_networks(self) -> tuple[IPv4Network, ...]:
@@ -238,29 +238,29 @@ class Inventory(Table):
         Raises LeftOut.
         """
         return (
-            IPv4Network(self._given(self.cluster.service_network, "cluster.service_network")),
-            IPv4Network(self._given(self.cluster.pod_network, "cluster.pod_network")),
-            IPv4Network(self._given(self.vips.dns, "vips.dns")),
+            IPv4Network(self._require(self.cluster.service_network, "cluster.service_network")),
+            IPv4Network(self._require(self.cluster.pod_network, "cluster.pod_network")),
+            IPv4Network(self._require(self.vips.dns, "vips.dns")),
         )
 
     @property
     def own_site(self) -> str:
         """The first website that the VPS serves itself. Raises LeftOut."""
-        return self._given(next(iter(self.vps.own_sites if self.vps else ()), None), "vps.own_sites")
+        return self._require(next(iter(self.vps.own_sites if self.vps else ()), None), "vps.own_sites")
 
     @property
     def etcd_credentials(self) -> tuple[str, ...]:
-        """The names of the credentials for etcd; none on Talos, whose own API answers for it. Raises LeftOut."""
+        """The etcd credential names; none on Talos, whose API reports on etcd. Raises LeftOut."""
         names = () if self.node.services == "talos" else ("etcd_ca", "etcd_certificate", "etcd_key")
         return tuple(name for name in names if self.credentials[name])
 
     def address_of(self, vantage: VantageName, key: Literal["address", "tailnet_address"] = "address") -> str:
-        """The public address of a vantage point, or that on the tailnet. Raises LeftOut."""
-        return self._given(getattr(self.vantages[vantage], key), f"{key} in [vantages.{vantage}]")
+        """Return the public or tailnet address of a vantage point. Raises LeftOut."""
+        return self._require(getattr(self.vantages[vantage], key), f"{key} in [vantages.{vantage}]")
 
     @property
     def uploads(self) -> Mapping[str, int]:
-        """The planned size of uploads in megabytes, by host. Raises LeftOut without any."""
+        """The required upload size in megabytes, by host. Raises LeftOut if none is set."""
         found = {
             str(one.host): one.upload_megabytes
             for one in self.services.values()
@@ -272,7 +272,7 @@ class Inventory(Table):
 
     @property
     def logins(self) -> Mapping[str, Paths]:
-        """The planned paths of each website that needs a login, by host. Raises LeftOut without one."""
+        """The path rules of each website that requires a login, by host. Raises LeftOut if there is none."""
         found: dict[str, dict[str, bool]] = {}
         for name, one in self.services.items():
             if one.host:
@@ -287,10 +287,10 @@ class Inventory(Table):
 
     def host_of(self, service: str) -> str:
         """The host name of a service. Raises LeftOut."""
-        return self._given(self.services[service].host, f"host in [services.{service}]")
+        return self._require(self.services[service].host, f"host in [services.{service}]")
 
     @staticmethod
-    def _given(value: object, what: str) -> str:
+    def _require(value: object, what: str) -> str:
         if value is None:
             raise LeftOut(what)
         return str(value)

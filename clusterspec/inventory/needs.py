@@ -1,36 +1,36 @@
-"""What a scenario needs of an inventory, as its tags declare it.
+"""Scenario prerequisites: the ``@needs:`` tags, checked against an inventory.
 
 ``@needs:KEY`` names a section or a key of the inventory, which must be there, and neither false nor empty:
-``@needs:dns``, ``@needs:services.wiki.host``. These are the others:
+``@needs:dns``, ``@needs:services.wiki.host``. The following special tags also exist:
 
-    conventions                 `cluster.conventions`: the scenario is a choice of the roadmap's platform
-    redundancy                  that, or `cluster.failure_domains`
-    backups                     that, or `[backups]`
-    product=vault               that, or this table of `[services]`
-    workers=2, control-planes=3 at least so many nodes
-    etcd-members=3              exactly so many control-plane nodes
-    pod-nodes=2                 so many workers; without any, and without the conventions, control-plane nodes
+    conventions                 `cluster.conventions`: the scenario is specific to the reference platform
+    redundancy                  `cluster.conventions`, or `cluster.failure_domains`
+    backups                     `cluster.conventions`, or `[backups]`
+    product=vault               `cluster.conventions`, or this table of `[services]`
+    workers=2, control-planes=3 at least this many nodes
+    etcd-members=3              exactly this many control-plane nodes
+    pod-nodes=2                 this many workers; without any, and without the conventions, control-plane nodes
     worker-per-ingress-replica  as many workers as `ingress.replicas`
     talos-nodes                 `node.services = "talos"`
     etcd                        Talos, or the credentials for etcd
     reach=kubelets              no such entry in `out_of_reach.places`
     program=tcpdump             no such entry in `out_of_reach.programs`
     application=NAME            this relying party
-    accounts=NAME               it, with its administrator's credential
-    client-secret=NAME          it, with its client secret
-    admin-group=NAME            it, with its admin group
+    accounts=NAME               the relying party, with its administrator's credential
+    client-secret=NAME          the relying party, with its client secret
+    admin-group=NAME            the relying party, with its admin group
     test-account                `sign_in.account`, or an administrator of the provider who can create a user
     logins, uploads             a website that needs a login; one with `upload_megabytes`
     git-login                   `[gitops]`, and a token, a key or a public address for its repository
     internet                    a machine on the internet, or the VPS' address in its place
-    udp=internet, udp=vps       another way than `ssh` to this vantage point
+    udp=internet, udp=vps       this vantage point is not reached over SSH
     route-switch                `[tailnet]`, or the capability `processes`: a way to take the route from the VPS
     ingress-pool, shared-pool   a reserved pool for `vips.ingress`; a pool with `auto_assign`
     without=traces              no such section: for a planned scenario that a real one replaces
 
-A tag may stand on a feature, a rule, a scenario or a table of examples. In an outline, ``<column>`` stands for the
-row's value in lower case. A step that reads what the inventory omits ends as unsupported too, but no pin knows that in
-advance.
+A tag may be placed on a feature, rule, scenario or Examples table. In an outline, ``<column>`` is replaced by the row's
+value in lower case. A step that reads an omitted key also makes its scenario unsupported, but the pins file cannot
+predict that.
 """
 
 from __future__ import annotations
@@ -53,9 +53,9 @@ from clusterspec.inventory.services import ASSUMED_BACKUPS
 
 TAG = "needs:"
 CONVENTIONS = "conventions"
-"""``@needs:conventions``: the scenario is a choice of the roadmap's platform, and no promise of every cluster."""
+"""``@needs:conventions``: the scenario applies only to the reference platform."""
 PROGRAM = "program"
-"""``@needs:program=tcpdump``: `preflight` looks for it; the inventory knows only those that the workstation lacks."""
+"""``@needs:program=tcpdump``: preflight looks for the program; the inventory lists only missing ones."""
 _COLUMN = re.compile(r"<([^<>]+)>")
 _MOST_NODES = 1000
 _LISTED = 8
@@ -64,7 +64,7 @@ _OFF = {
     "gitops.webhook": "the Git server reports no push (gitops.webhook)",
     "gitops.writable": "the inventory allows no push (gitops.writable)",
 }
-"""What it means that a flag is false."""
+"""The reason to report when each of these flags is false."""
 _PRODUCTS = (
     *("cert-manager", "external-secrets", "ingress", "metallb"),
     *("metrics-server", "reloader", "sealed-secrets", "vault"),
@@ -77,27 +77,27 @@ _IMPLIED: Mapping[str, tuple[str, ...]] = {
     "talos-nodes": ("program=talosctl",),
     "vips.ingress": ("reach=ingress-vip",),
 }
-"""What a need takes of the workstation, so that no scenario has to repeat it."""
+"""The workstation prerequisites that each need implies, so that scenarios need not repeat them."""
 _BROWSER = "browser"
 _SPOKEN = {"internet": "the public internet", "vps": "the VPS"}
 
 Test = Callable[[Inventory], object]
-"""Raises ``LeftOut`` or ``_Lacks`` if the inventory does not meet a need."""
+"""Raises ``LeftOut`` or ``_UnmetNeed`` if the inventory does not meet a need."""
 
 
 class UnknownNeed(ValueError):
-    """A tag names nothing that an inventory can have."""
+    """A ``@needs:`` tag matches no inventory key or special need."""
 
 
 class _Lacks(Exception):
-    """A need is not met, for another reason than that something is left out."""
+    """A need is unmet for a reason other than an omitted key."""
 
 
 def declared(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple[str, ...]:
-    """Return the needs among these tags, the one that explains most first. row: the values of an outline's row.
+    """Return the needs among these tags, the most informative first. row: the values of an outline's row.
 
     Raises:
-        UnknownNeed: with the tag, and what it may have meant.
+        UnknownNeed: a tag is invalid; the message suggests a correction.
 
     """
     values = row or {}
@@ -110,7 +110,7 @@ def declared(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple
 
 
 def lacking(inventory: Inventory, needs: Iterable[str]) -> str:
-    """Return why the inventory does not meet the first of these needs that it does not meet; "" if it meets all."""
+    """Return the reason for the first unmet need, or "" if the inventory meets them all."""
     named = tuple(needs)
     try:
         _all(inventory, *named, *(implied for need in named for implied in _IMPLIED.get(need, ())))
@@ -120,18 +120,18 @@ def lacking(inventory: Inventory, needs: Iterable[str]) -> str:
 
 
 def unmet(inventory: Inventory, needs: Iterable[str]) -> tuple[str, ...]:
-    """As `lacking`, but return every reason, also of what these needs imply."""
+    """Return the reasons for all unmet needs, including implied ones."""
     every = (each for need in needs for each in (need, *_IMPLIED.get(need, ())))
     return tuple(dict.fromkeys(why for need in every if (why := lacking(inventory, [need]))))
 
 
 def forbidden(capabilities: Collection[str], required: Iterable[str]) -> str:
-    """Return that the target lacks one of these capabilities; "" if it has all."""
+    """Return a message about the first capability that the target lacks, or "" if it has them all."""
     return next((f"this target does not allow: {one}" for one in required if one not in capabilities), "")
 
 
 def summed_up(reasons: Iterable[str]) -> list[tuple[str, int]]:
-    """Return the reasons of unsupported scenarios with their numbers; all that is left out is one reason."""
+    """Count the reasons for unsupported scenarios, merging all omitted keys into one reason."""
     counted = Counter(reasons)
     left_out = [each for each, _ in counted.most_common() if each.startswith(HAS_NO)]
     if len(left_out) > 1:
@@ -142,7 +142,7 @@ def summed_up(reasons: Iterable[str]) -> list[tuple[str, int]]:
 
 
 def _rank(need: str) -> tuple[int, int, str]:
-    """Conventions, then applications in the order of their table, sections, keys, and last what no key names."""
+    """Sort key: conventions, applications in table order, sections, keys, then special needs."""
     name, equals, _ = need.partition("=")
     if need == CONVENTIONS:
         return -1, 0, need
@@ -210,7 +210,7 @@ def _is_empty(value: Any, hint: Any) -> bool:
 
 
 def _written(place: tuple[str, ...], hint: Any) -> str:
-    """A key as the file has it."""
+    """Format a key path in TOML notation."""
     path = ".".join(place)
     if is_table(hint) or is_named(hint):
         return f"[{path}]"
@@ -225,7 +225,7 @@ def _all(inventory: Inventory, *needs: str) -> None:
 
 
 def _backups(inventory: Inventory) -> None:
-    """On the roadmap's platform, the CronJobs are looked for under their usual names."""
+    """Require `[backups]`, except on the reference platform, where the default CronJob names apply."""
     if inventory.backups is ASSUMED_BACKUPS and not inventory.conventions:
         raise LeftOut("[backups]")
 
@@ -248,20 +248,20 @@ def _git_login(inventory: Inventory) -> None:
 
 
 def _test_account(inventory: Inventory) -> None:
-    """The administrator of a known provider can create one."""
+    """Require a test account, or identity provider credentials that can create one."""
     absent = lacking(inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"])
     if absent and lacking(inventory, ["sign_in.account"]):
         raise LeftOut(f"sign_in.account (nor {absent.removeprefix(HAS_NO)} to create a user)")
 
 
 def _redundancy(inventory: Inventory) -> None:
-    """Many clusters keep two replicas on one node, and accept its loss."""
+    """Make redundancy opt-in: many clusters deliberately keep all replicas on one node."""
     if not inventory.cluster.failure_domains:
         _conventions(inventory)
 
 
 def _route_switch(inventory: Inventory) -> None:
-    """A lab's route is deleted in its namespace; any other VPS is told by Tailscale's client not to accept it."""
+    """Require a way to remove the VPS route: the lab's network namespace, or the Tailscale client."""
     if not inventory.capabilities.processes:
         _all(inventory, "tailnet", "vantages.vps.tailnet_address", "routes")
 
@@ -296,18 +296,18 @@ NAMED: Mapping[str, Test] = {
 
 @dataclass(frozen=True, slots=True)
 class WithValue:
-    """A need such as ``workers=2``. values: those that it may have; None: a number of nodes."""
+    """A need such as ``workers=2``. `values` lists the allowed values; None means a node count."""
 
     test: Callable[[str, Inventory], object]
     values: Collection[str] | None = None
 
     @property
     def allowed(self) -> str:
-        """Its values, as the end of a sentence."""
+        """The allowed values, formatted for an error message."""
         return f"one of {', '.join(self.values)}" if self.values else f"a number from 1 to {_MOST_NODES}"
 
     def accepts(self, value: str) -> bool:
-        """Return whether it may have this value."""
+        """Return whether the value is allowed for this need."""
         if self.values is None:
             return re.fullmatch(r"[1-9][0-9]{0,3}", value) is not None and int(value) <= _MOST_NODES
         return value in self.values
@@ -326,13 +326,13 @@ def _accounts(name: str, inventory: Inventory) -> None:
 
 
 def _product(name: str, inventory: Inventory) -> None:
-    """The roadmap's platform must have its products, even if the inventory does not name them."""
+    """Require the service's table, except on the reference platform, which must have every product."""
     if not inventory.conventions:
         _all(inventory, f"services.{name}")
 
 
 def _program(name: str, inventory: Inventory) -> None:
-    """Chromium gets the roots of a private authority by certutil."""
+    """Require a program. Chromium also needs certutil to trust a private CA."""
     used = {name, "certutil"} if name == "chromium" and _has_private_roots(inventory) else {name}
     for program in inventory.out_of_reach.programs:
         if program in used:
@@ -350,7 +350,7 @@ def _reach(name: str, inventory: Inventory) -> None:
 
 
 def _udp(place: str, inventory: Inventory) -> None:
-    """By ssh, a client relays TCP only."""
+    """Reject an SSH vantage point, because SSH forwards only TCP."""
     if any(name == place and each.kind == "ssh" for name, each in inventory.vantages.items()):
         raise _Lacks(f"{_SPOKEN[place]} can send DNS queries over TCP only")
 

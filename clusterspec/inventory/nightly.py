@@ -1,4 +1,4 @@
-"""Runs that a timer starts: their limits, and where their outcome is sent."""
+"""Inventory tables for nightly runs: their limits, and where results are sent."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from clusterspec.inventory.cluster import Table
 _SLUG = 'an owner and a repository, for example "ops/cluster"'
 Slug = Annotated[str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", description=_SLUG)]
 CHANNELS = ("heartbeat", "notifications", "issues", "metrics")
-"""The keys by which somebody hears of a night."""
+"""The keys that configure a reporting channel for nightly runs."""
 UNNAMED = "unnamed"
 """The name of the cluster in a file without `cluster.name`, until a kubeconfig gives it one."""
 LONGEST_WINDOW = timedelta(days=14)
 
 
 def _moment(raw: object) -> datetime:
-    """Without an offset, a pod and a workstation would read different times."""
+    """Parse a timestamp. The UTC offset is required, as pods and workstations differ in time zone."""
     moment = datetime.fromisoformat(raw) if isinstance(raw, str) else raw
     if not isinstance(moment, datetime) or moment.tzinfo is None:
         raise ValueError
@@ -34,19 +34,19 @@ Moment = Annotated[datetime, BeforeValidator(_moment), Field(description=_MOMENT
 
 @dataclass(frozen=True, slots=True)
 class Budgets(Table):
-    """The planned duration of each phase of a night. A longer one raises an alert in Prometheus and ends nothing."""
+    """The expected duration of each phase. An overrun fires a Prometheus alert but does not stop the run."""
 
     preflight: kinds.Duration | None = None
-    """to try what the run needs"""
+    """the preflight checks"""
     run: kinds.Duration | None = None
     """the scenarios; in the lab also its build"""
     fault: kinds.Duration | None = None
-    """the extra pass with a planted fault"""
+    """the extra pass with an injected fault"""
 
 
 @dataclass(frozen=True, slots=True)
 class Heartbeat(Table):
-    """The endpoint that receives each night's outcome, and raises an alarm if it receives none."""
+    """A dead man's switch: an endpoint that alerts if a nightly run does not report its result."""
 
     kind: Literal["healthchecks", "gatus"]
     """`"healthchecks"`: the pinging API of Healthchecks; `"gatus"`: an external endpoint of Gatus"""
@@ -59,7 +59,7 @@ class Heartbeat(Table):
 
 @dataclass(frozen=True, slots=True)
 class Issues(Table):
-    """The repository in Gitea or Forgejo in which a red night opens an issue."""
+    """The Gitea or Forgejo repository in which a failed nightly run opens an issue."""
 
     url: kinds.Url
     """the address of Gitea, without `/api`"""
@@ -87,17 +87,17 @@ class Bucket(Table):
 
 @dataclass(frozen=True, slots=True)
 class Window(Table):
-    """A time of planned maintenance. A night that touches it is recorded, and not announced."""
+    """A maintenance window. Nightly runs that overlap it are recorded but send no notification."""
 
     start: Moment
-    """when it begins"""
+    """the start of the window"""
     end: Moment
-    """when it ends: after `start`, and at most 14 days later"""
+    """the end of the window: after `start`, and at most 14 days later"""
     reason: kinds.Text
-    """what is being done"""
+    """the reason for the maintenance"""
 
     def touches(self, started: float, finished: float) -> bool:
-        """Whether any time between these two, in seconds since 1970, is in the window."""
+        """Return whether the interval between two Unix timestamps overlaps the window."""
         return started < self.end.timestamp() and finished >= self.start.timestamp()
 
     def __str__(self) -> str:
@@ -106,35 +106,37 @@ class Window(Table):
 
 @dataclass(frozen=True, slots=True)
 class Nightly(Table):
-    """Runs that a timer starts (`docs/nightly.md`)."""
+    """Scheduled nightly runs (`docs/nightly.md`)."""
 
     deadline: kinds.Duration = 6 * 3600.0
-    """the maximum duration of a night; then the run is ended, and the night is *unknown*"""
+    """the maximum duration of a nightly run; a longer run is stopped and its result is *unknown*"""
     workers: kinds.Count = 3
     """the number of processes that run scenarios"""
     plant_faults: kinds.Flag = False
-    """consent to plant a harmless fault in this cluster each night, to prove that its scenarios turn red; needs
-    `cluster.identity` and `--confirm-target` too. The lab needs no consent"""
+    """allows each nightly run to inject a harmless fault, to verify that scenarios detect it; also requires `cluster.identity` and `--confirm-target`.
+
+    Not needed in the lab
+    """
     metrics: kinds.Folder | None = None
-    """the folder of node_exporter's textfile collector, which receives the figures of the last night"""
+    """node_exporter's textfile collector directory, which receives the metrics of the latest run"""
     pages: kinds.Folder | None = None
-    """a folder that receives a copy of the report, such as that of a web server or a mounted share"""
+    """a directory that receives a copy of the report, such as a web root or a mounted share"""
     bucket: Bucket | None = None
-    """a bucket that receives the same copy"""
+    """an S3 bucket that receives a copy of the report"""
     notifications: kinds.Text | None = None
-    """the name under `[credentials]` of apprise's addresses, one a line, which are notified when the outcome changes"""
+    """the name under `[credentials]` of the Apprise URLs, one per line, to notify when the result changes"""
     heartbeat: Heartbeat | None = None
-    """the endpoint that raises an alarm if a night sends nothing"""
+    """the endpoint that alerts if a nightly run does not report"""
     issues: Issues | None = None
-    """the repository in which a red night opens an issue, which the next green night closes"""
+    """the repository in which a failed run opens an issue; the next passing run closes it"""
     budgets: Budgets = field(default_factory=Budgets)
-    """the planned duration of each phase"""
+    """the expected duration of each phase"""
     maintenance: tuple[Window, ...] = ()
-    """the times of planned maintenance, in which nights are recorded and not announced"""
+    """maintenance windows, during which runs are recorded but send no notification"""
 
     @property
     def channels(self) -> tuple[str, ...]:
-        """Those of `CHANNELS` that it has."""
+        """The configured reporting channels."""
         return tuple(key for key in CHANNELS if getattr(self, key))
 
     @property

@@ -1,4 +1,4 @@
-"""Metrics, alerts, logs, traces and dashboards. The string below a field is its explanation in the reference."""
+"""Inventory tables for metrics, alerts, logs, traces and dashboards."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from clusterspec.inventory.cluster import Table
 
 WEEK = 604800.0
 NODE_JOBS, WATCHDOG, NODE_DASHBOARDS = ("node-exporter", "kubelet"), "Watchdog", ("Node Exporter / Nodes",)
-"""The names of kube-prometheus. A cluster that lacks one is red only with `cluster.conventions`."""
+"""The kube-prometheus defaults. A missing one is a failure only with `cluster.conventions`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,15 +18,15 @@ class Metrics(Table):
     """Prometheus."""
 
     service: kinds.Namespaced
-    """its Service. The suite reaches the pods behind it by port forwarding, so it needs no other address"""
+    """the Prometheus Service. The suite uses port forwarding, so no external address is needed"""
     port: kinds.Port = 9090
     """the port of that Service"""
     path: kinds.UrlPath = "/"
-    """its `--web.route-prefix`"""
+    """Prometheus' `--web.route-prefix`"""
     retention: kinds.LongDuration = WEEK
-    """for how long samples are promised"""
+    """the required retention of samples"""
     node_jobs: tuple[kinds.Text, ...] = NODE_JOBS
-    """the jobs that have a target on every node; by default those of the two that exist, and a job of node-exporters"""
+    """the scrape jobs that must have a target on every node; by default, whichever of the two default jobs exist, and a job that scrapes node-exporter"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,24 +34,26 @@ class Alerts(Table):
     """Alertmanager, and what the suite may send through it."""
 
     service: kinds.Namespaced
-    """its Service"""
+    """the Alertmanager Service"""
     port: kinds.Port = 9093
     """the port of that Service"""
     path: kinds.UrlPath = "/"
-    """its `--web.route-prefix`"""
+    """Alertmanager's `--web.route-prefix`"""
     watchdog: kinds.Text = WATCHDOG
     """the alert that always fires"""
     failing_pod: kinds.Text = "KubePodCrashLooping"
-    """the alert for a pod that is killed by its liveness probe again and again; it has the label `namespace`"""
+    """the alert for a pod that repeatedly fails its liveness probe; it must have a `namespace` label"""
     test_receiver: kinds.Text | None = None
-    """the receiver that may get the alert of a scenario's failing pod: one of its own, with a route for
+    """the receiver that may get the alert of a scenario's failing pod: a dedicated one, with a route for
     `namespace =~ "clusterspec-.*"`, or your usual one if you agree to be paged by every run. No pod fails without this
     key, or if the alert would reach another receiver"""
     inbox: kinds.WebUrl | None = None
-    """where the workstation can read what that receiver got: JSON, or lines of JSON, that contain the bodies of the
-    webhook. Without it, Alertmanager's count of delivered notifications is the evidence"""
+    """a URL at which the workstation can read the webhook bodies sent to `test_receiver`, as JSON or JSON Lines.
+
+    Without it, delivery is checked with Alertmanager's notification counter
+    """
     longest_silence: kinds.LongDuration = WEEK
-    """a silence that lasts longer counts as forgotten"""
+    """the maximum duration of a silence; longer ones are reported as forgotten"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,17 +67,17 @@ class Logs(Table):
     port: kinds.Port = 3100
     """the port of that Service"""
     collector: kinds.Namespaced | None = None
-    """the DaemonSet that collects the lines; with it, the report names its pod as a cause"""
+    """the log collector's DaemonSet; if set, the report can name its pod as a cause"""
     tenant: kinds.Text | None = None
     """Loki: the header `X-Scope-OrgID`; VictoriaLogs: `"ACCOUNT:PROJECT"`"""
     retention: kinds.LongDuration = WEEK
-    """for how long lines are promised"""
+    """the required retention of logs"""
     namespace_label: kinds.Text = "namespace"
-    """the label with a line's namespace"""
+    """the log label for the namespace"""
     pod_label: kinds.Text = "pod"
-    """the label with its pod"""
+    """the log label for the pod"""
     node_label: kinds.Text = "node_name"
-    """the label with its node; the default is that of Promtail's chart"""
+    """the log label for the node; the default matches the Promtail chart"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,10 +103,10 @@ class Dashboards(Table):
     """Grafana. The suite signs in with the credential `grafana-admin`."""
 
     service: kinds.Namespaced
-    """its Service"""
+    """the Grafana Service"""
     port: kinds.Port = 80
     """the port of that Service"""
     administrator: kinds.Text = "admin"
-    """the user name for that credential"""
+    """the user name for the `grafana-admin` credential"""
     of_nodes: tuple[kinds.Text, ...] = NODE_DASHBOARDS
     """the titles of the dashboards that must show every node"""

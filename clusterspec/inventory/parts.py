@@ -15,7 +15,10 @@ V = TypeVar("V")
 
 @dataclass(frozen=True, slots=True)
 class Paths:
-    """The planned paths of a website. planned: whether each needs a login, with all paths below it; "/" is there."""
+    """The login rules of a website.
+
+    planned: whether each path prefix requires a login; always includes "/".
+    """
 
     planned: Mapping[str, bool]
 
@@ -24,7 +27,7 @@ class Paths:
         return self.planned[self.above(path)]
 
     def above(self, path: str) -> str:
-        """Return the longest planned path that is this one or above it."""
+        """Return the longest configured prefix that matches the path."""
         return max((one for one in self.planned if f"{path}/".startswith(f"{one.rstrip('/')}/")), key=len)
 
 
@@ -46,11 +49,11 @@ class Nodes(tuple[Node, ...]):
     kind = "node"
 
     def called(self, nth: str) -> Node:
-        """Return the "first", "second", … or "last" one. Raises LeftOut, and ValueError for another word."""
+        """Return the "first", "second", … or "last" node. Raises LeftOut, or ValueError for other words."""
         return self[-1 if nth == "last" else index(nth)]
 
     def exactly(self, number: int) -> None:
-        """Raise LeftOut for another number of nodes."""
+        """Raise LeftOut unless there are exactly `number` nodes."""
         if len(self) != number:
             raise LeftOut(f"set of exactly {number} {self.kind}s")
 

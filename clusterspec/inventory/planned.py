@@ -1,4 +1,4 @@
-"""The inventory for readers that require what its file may omit: reading that raises ``LeftOut``."""
+"""Inventory views that raise ``LeftOut``, instead of returning None, for omitted sections and keys."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from clusterspec.inventory.tailnet import Tailnet
 
 
 class _Required:
-    """A table that raises ``LeftOut`` instead of None, for the keys that its class annotates again."""
+    """Mixin that raises ``LeftOut`` when a key that the subclass re-annotates is None."""
 
     __slots__ = ()
     section = ""
@@ -71,7 +71,7 @@ class Strict(Inventory):
 
     @classmethod
     def of(cls, inventory: Inventory) -> Strict:
-        """The same inventory as this class; itself if it has all of these keys."""
+        """Return a strict view of the inventory, or the inventory itself if no such key is omitted."""
         tables = _partial_tables(inventory)
         return cls(**_values(inventory) | tables) if tables else cast("Strict", inventory)
 
@@ -92,9 +92,10 @@ class _Omitted:
 
 
 _SELDOM_THERE = frozenset({"metrics", "alerts", "logs", "traces", "dashboards", "tailnet"})
-"""`dataclasses.replace`, `repr` and `==` read every section, and must work for a platform without these.
+"""Sections that raise only when one of their keys is read.
 
-The others raise as soon as they are read: a fixture that only returns one must make its scenario unsupported.
+`dataclasses.replace`, `repr` and `==` read every section and must work without these. Other sections raise on access,
+so that a fixture that merely returns one makes its scenario unsupported.
 """
 
 
@@ -119,7 +120,7 @@ class Planned(Strict):
 
     @classmethod
     def of(cls, inventory: Inventory) -> Planned:
-        """The same inventory as this class."""
+        """Return a view of the inventory that raises for omitted sections and keys."""
         return cls(**_values(inventory) | _partial_tables(inventory))
 
     if not TYPE_CHECKING:
@@ -136,20 +137,20 @@ class Planned(Strict):
 
 
 def as_written(inventory: Inventory) -> Inventory:
-    """The same inventory with None for all that its file omits, also if it is one that raises."""
+    """Convert any view back to a plain inventory, in which omitted values are None."""
     values = _values(inventory)
     tables = {kind.section: kind.__bases__[-1](**_values(values[kind.section])) for kind in _TABLES}
     return Inventory(**values | tables)
 
 
 def _values(table: Any) -> dict[str, Any]:
-    """The fields of a table as its file has them."""
+    """Return a table's field values without raising for omitted ones."""
     found = {each.name: object.__getattribute__(table, each.name) for each in dataclasses.fields(table)}
     return {name: None if isinstance(value, _Omitted) else value for name, value in found.items()}
 
 
 def _partial_tables(inventory: Inventory) -> dict[str, Any]:
-    """The tables that omit a key, as classes that raise for it."""
+    """Return strict versions of the tables that omit a key."""
     found = {kind: _values(getattr(inventory, kind.section)) for kind in _TABLES}
     return {
         kind.section: kind(**values)

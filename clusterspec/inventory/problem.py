@@ -24,12 +24,12 @@ class Problem(Exception):
 
 
 class Refusal(Problem):
-    """Nothing was done on purpose: consent is missing, it is another cluster, or another run is in progress."""
+    """A deliberate refusal to act: missing consent, the wrong cluster, or another run in progress."""
 
 
 @contextlib.contextmanager
 def refusing_unreadable() -> Generator[None]:
-    """Raise Problem for a stored file that is damaged or newer, where nothing may go on without it."""
+    """Report a required stored file that is corrupt or too new as a user error."""
     try:
         yield
     except Newer as error:

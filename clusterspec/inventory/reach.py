@@ -1,4 +1,4 @@
-"""What the workstation cannot reach or run. The string below a field is its explanation in the reference."""
+"""The inventory table for endpoints and programs that are unavailable on the workstation."""
 
 from __future__ import annotations
 
@@ -34,14 +34,14 @@ PLACES: Mapping[Place, str] = {
     "talos": "Talos' API at port 50000 of every node",
     "websites": "any host that the cluster publishes",
 }
-"""Each place as the end of "the workstation does not reach …"."""
+"""Endpoint descriptions, each of which completes "the workstation does not reach …"."""
 
 
 @dataclass(frozen=True, slots=True)
 class OutOfReach(Table):
-    """What `clusterspec init` found missing on the workstation. Scenarios that need it are *unsupported*."""
+    """Unavailable endpoints and programs, as detected by `init`. Scenarios that need one are *unsupported*."""
 
     places: tuple[Place, ...] = ()
-    """the [places](../docs/layers.md#out-of-reach) that the workstation does not reach"""
+    """the [endpoints](../docs/layers.md#out-of-reach) that the workstation does not reach"""
     programs: tuple[Program, ...] = ()
     """the programs that the workstation lacks, or cannot use for this cluster"""

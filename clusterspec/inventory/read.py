@@ -1,4 +1,4 @@
-"""Read a parsed TOML document by the annotations of `model.py`.
+"""Validate a parsed TOML document against the annotations of `model.py`.
 
 pydantic finds all errors at once. The invalid parts are then removed and the rest is read again, so that the checks
 between sections (`checks.py`) still run on every valid part.
@@ -35,7 +35,7 @@ from clusterspec.inventory.model import Inventory
 
 _REFERENCE = "a reference in [credentials]: file, environment, kubernetes_secret or command"
 MOST = 100
-"""Errors that are explained."""
+"""The maximum number of errors to report."""
 UNKNOWN_KEY = "an unknown key"
 _UNKNOWN = "unexpected_keyword_argument"
 _NAME = "[key]"
@@ -53,7 +53,7 @@ def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], l
     else:
         return {name: getattr(inventory, name) for name in keys(Inventory)}, [*_same_names(document)]
     if len(faults) > MOST:
-        # To explain each would take minutes, and the checks between sections would only add to them.
+        # Explaining them all would take minutes, and the cross-section checks would only add more.
         return {}, _explained(document, faults[: MOST + 1])[1]
     broken, mistakes = _explained(document, faults)
     return _sections(_without(document, broken), origin), [*mistakes, *_same_names(document)]
@@ -120,7 +120,7 @@ def _wrong(document: Mapping[str, Any], fault: ErrorDetails) -> Mistake:
     if is_table(hint) and isinstance(raw, str) and looks_secret(key):
         return _literal(key)
     if key in {"rebuild.destroy", "rebuild.procedure"} and isinstance(raw, str):
-        return Mistake(key, "one text (not shown, as it may hold a secret)", "a list of the command's words")
+        return Mistake(key, "a string (not shown, as it may hold a secret)", "a list of the command's arguments")
     if is_list(hint):
         tables = is_table(get_args(bare(hint))[0])
         return Mistake(key, shown(key, raw), f"tables, each under [[{key}]]" if tables else "a list")
@@ -140,7 +140,7 @@ def _same_names(document: Mapping[str, Any]) -> Iterator[Mistake]:
             if name and firsts.setdefault(name, number) != number:
                 first = f"{section}[{firsts[name]}]"
                 yield Mistake(
-                    f"{section}[{number}].name", f'"{name}", which {first} has too', "a name of its own"
+                    f"{section}[{number}].name", f'"{name}", which {first} has too', "a unique name"
                 )
 
 
@@ -162,7 +162,7 @@ def _at(document: Mapping[str, Any], place: Place) -> Any:
 
 
 def _key(document: Mapping[str, Any], place: Place) -> str:
-    """The path as text. A name is clearer than an index, if it belongs to one item only."""
+    """Format a key path. List items are identified by name if it is unique, otherwise by index."""
     key = ""
     for depth, step in enumerate(place):
         if isinstance(step, int):

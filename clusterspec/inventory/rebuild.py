@@ -1,4 +1,4 @@
-"""The owner's own way to build the cluster, by which `provisioning/rebuild/` destroys and rebuilds it."""
+"""The `[rebuild]` tables, which tell `provisioning/rebuild/` how to destroy and rebuild the cluster."""
 
 from __future__ import annotations
 
@@ -31,38 +31,42 @@ Inside = Annotated[kinds.Text, AfterValidator(_inside), Field(description=_INSID
 
 @dataclass(frozen=True, slots=True)
 class RebuildLayer(Table):
-    """One folder with a state of its own. Layers are applied in the file's order, and destroyed in the reverse."""
+    """A Terraform root module. Layers are applied in file order and destroyed in reverse order."""
 
     name: kinds.Label
-    """its name in the timeline; unique"""
+    """the layer's name in the timeline; unique"""
     folder: Inside
-    """its folder"""
+    """the root module's directory"""
     lifecycle: Literal["persistent", "ephemeral"]
-    """`"persistent"`: it survives, and is only read; `"ephemeral"`: it is destroyed and built again"""
+    """`"persistent"`: the layer is kept and only read; `"ephemeral"`: it is destroyed and rebuilt"""
     deletes: tuple[Glob, ...] = ()
-    """for `ephemeral`, which needs it: the resources that may be deleted; a plan that deletes another one is refused"""
+    """required for `ephemeral`: the resources that may be deleted; a plan that deletes any other is refused"""
     most: kinds.Count | None = None
-    """for `ephemeral`, which needs it: the maximum number of deleted resources"""
+    """required for `ephemeral`: the maximum number of resources to delete"""
     volatile: tuple[Glob, ...] = ()
     """for `ephemeral`: the resources that every plan changes, such as keys that expire"""
     forgets: tuple[Glob, ...] = ()
-    """for `ephemeral`: each `null_resource` and `terraform_data` whose command fails when it is destroyed and there is
-    nothing to remove. It is then removed from the state, and the rest of the layer is planned again"""
+    """for `ephemeral`: `null_resource` and `terraform_data` resources whose destroy provisioner fails if there is nothing to remove.
+
+    After such a failure, the resource is removed from the state and the layer is planned again
+    """
     refresh: kinds.Flag | None = None
-    """for `ephemeral`: whether its data sources are read again just before its destroy, as `terraform destroy` does;
-    default: if it has any. A provider that takes a token from one needs that"""
+    """for `ephemeral`: whether to refresh data sources just before the destroy, as `terraform destroy` does; default: `true` if the layer has any.
+
+    Needed if a provider reads its token from a data source
+    """
 
 
 @dataclass(frozen=True, slots=True)
 class Machines(Table):
-    """The machines that a rebuild deletes, exactly these."""
+    """The exact set of machines that a rebuild deletes."""
 
     resources: Glob
-    """the addresses of the machines"""
+    """the Terraform resource addresses of the machines"""
     attribute: kinds.Text
     """the attribute with a machine's id, such as `vm_id`"""
     ids: tuple[kinds.Text, ...]
-    """their ids, as text"""
+    """the machine IDs, as strings"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,14 +74,14 @@ class Sentinel(Table):
     """Data that must survive a rebuild. The commands run on this machine; `{value}` stands for the sentinel's text."""
 
     plant: tuple[kinds.Text, ...]
-    """writes the text into the running cluster, and takes the backup from which the rebuild restores it"""
+    """a command that writes the value to the cluster and takes the backup that the rebuild restores"""
     read: tuple[kinds.Text, ...]
-    """prints the text"""
+    """a command that prints the stored value"""
 
 
 @dataclass(frozen=True, slots=True)
 class Rebuild(Table):
-    """How the owner builds the cluster (`docs/rebuild.md`), and how it is destroyed: by `layers`, or by `destroy`."""
+    """How to build the cluster, and how to destroy it with `layers` or `destroy` (`docs/rebuild.md`)."""
 
     root: kinds.Folder
     """the checkout with the layers and the procedure"""
@@ -94,23 +98,22 @@ class Rebuild(Table):
     deadline: kinds.Duration = 3600.0
     """the maximum duration of each destroy, and of the procedure"""
     silence: kinds.Duration = 900.0
-    """a command that prints nothing for this time has stopped working"""
+    """a command that prints nothing for this long is considered hung"""
     backup_age: kinds.LongDuration = 26 * 3600.0
     """the maximum age of the newest snapshots that `[backups]` names"""
     restore_drill: kinds.File | None = None
-    """a file that your restore drill writes when it succeeds"""
+    """a file that your restore test writes when it succeeds"""
     drill_age: kinds.LongDuration = 31 * 24 * 3600.0
-    """the maximum age of that file"""
+    """the maximum age of the `restore_drill` file"""
     residue: Mapping[str, tuple[kinds.Text, ...]] = field(default_factory=dict[str, tuple[str, ...]])
-    """commands by what they look for (`machines`, `volumes`, `tokens`, `tailnet`): after the destroy, each must succeed
-    and print nothing"""
+    """commands that list leftovers, by kind (`machines`, `volumes`, `tokens`, `tailnet`); after the destroy, each must succeed and print nothing"""
     sentinels: Mapping[SentinelName, Sentinel] = field(default_factory=dict[SentinelName, Sentinel])
     """data that must survive, by its kind: `volume`, `database`, `vault`, `git`, `sealed-secret`"""
     environment: tuple[kinds.Text, ...] = ()
-    """what runs a command in the checkout's own environment, such as `["direnv", "exec", "."]` or
+    """a command prefix that loads the checkout's environment, such as `["direnv", "exec", "."]` or
     `["nix", "develop", "--command"]`. Every command of the rebuild gets the variables that it sets"""
     check: tuple[kinds.Text, ...] = ()
-    """a command that changes nothing, and fails if the procedure could not begin; it runs in `root` beforehand"""
+    """a read-only command that fails if the procedure cannot start; it runs in `root` beforehand"""
     repeatable: kinds.Flag = False
     """`true`: the scenario about a second bootstrap may run the procedure on the running cluster"""
     destroy: tuple[kinds.Text, ...] | None = None
@@ -118,11 +121,13 @@ class Rebuild(Table):
     states: tuple[Inside, ...] | None = None
     """with `destroy`: the folders of the Terraform roots that the two commands use; default: all that have a backend"""
     outside: tuple[kinds.Text, ...] | None = None
-    """with `destroy`: the states, Git servers and backup stores that you know to survive the cluster, by the names
-    that a refusal gives. It settles a doubt, and has no effect on what is seen to be in the cluster"""
+    """with `destroy`: Terraform states, Git servers and backup stores that you know are outside the cluster, named as in the refusal message.
+
+    Has no effect on any that are detected inside the cluster
+    """
 
     def spoken(self, command: Sequence[str]) -> str:
-        """One of its commands, for a message."""
+        """Format a command for a message, redacting its arguments if `destroy` is set."""
         return commands.shown(command, self.root) if self.destroy else shlex.join(command)
 
     @property

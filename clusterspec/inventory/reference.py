@@ -54,7 +54,7 @@ def generated() -> dict[Path, str]:
 
 
 def tables(hint: Any = Inventory) -> Iterator[type[Any]]:
-    """The classes of all tables, the document's own first."""
+    """Yield the classes of all tables, starting with the root."""
     kind = bare(hint)
     if is_table(kind):
         yield kind
@@ -80,7 +80,7 @@ def rows(table: type[Any]) -> str:
 
 @functools.cache
 def explained(table: type[Any]) -> Mapping[str, str]:
-    """The explanation of each field: the string below it. Raises KeyError where there is none."""
+    """Return the docstring of each field. Raises KeyError if a field has none."""
     (body,) = ast.parse(inspect.getsource(table)).body
     found: dict[str, str] = {}
     lines = body.body if isinstance(body, ast.ClassDef) else []

@@ -1,4 +1,4 @@
-"""The file of a roadmap: its lines, and the scenarios that decide each. docs/roadmap.md describes the format."""
+"""Read and validate a roadmap file, which maps roadmap items to scenarios (see docs/roadmap.md)."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ MOST_LINES = 1000
 _SHIPPED_FILE = paths.FEATURES / "roadmap.toml"
 _ALLOWED = "a roadmap: see docs/roadmap.md"
 _TEXT = "a string that is not empty"
-_WORDS = "a list of ids, features or chapters"
-_ALTERNATIVES = 'two or more lists of ids, features or chapters, none of them empty: [["a"], ["b", "c"]]'
+_WORDS = "a list of ids, features or categories"
+_ALTERNATIVES = 'two or more lists of ids, features or categories, none of them empty: [["a"], ["b", "c"]]'
 _LISTS = {
-    "scenarios": f"{_WORDS}; [] if no scenario decides this line",
+    "scenarios": f"{_WORDS}; [] if no scenario covers this line",
     "where_supported": _WORDS,
     "conventions": _WORDS,
     "supporting": _WORDS,
-    "parts": "a list of what stand-ins may replace",
+    "parts": "a list of the components that substitutes may replace",
     "products": "a list of names from the table [products]",
 }
 _OF_A_LINE = ("text", "either", *_LISTS, "note")
@@ -36,7 +36,7 @@ _PRODUCT_KEYS = {"images": _IMAGES, "scenarios": _WORDS, "alternatives": _IMAGES
 
 
 class Invalid(ValueError):
-    """A file is no roadmap. The key of each mistake is a place in it; empty for the whole file."""
+    """A roadmap file is invalid. A mistake with an empty key concerns the whole file."""
 
     def __init__(self, file: Path, mistakes: list[Mistake]) -> None:
         super().__init__(
@@ -54,7 +54,7 @@ def file_of(named: str | Path) -> Path:
 
 
 def read(named: str | Path) -> Roadmap:
-    """Return a roadmap whose lines have their scenarios as they are written. Raises Invalid, with every error."""
+    """Read a roadmap without expanding its scenario selectors. Raises Invalid with all errors."""
     file = file_of(named)
     try:
         document = FORMAT.current(userfiles.toml(file))
@@ -159,7 +159,7 @@ def _of_a_line(place: str, line: dict[str, Any]) -> Iterator[Mistake]:
     if line.get("scenarios") or line.get("either") or line.get("where_supported"):
         return
     if line.get("conventions"):
-        allowed = "conventions only beside a promise; a line that is about a convention has it in scenarios"
+        allowed = "conventions only in addition to other scenarios; otherwise list them under `scenarios`"
         yield Mistake(f"{place}conventions", "no other scenario", allowed)
     elif "scenarios" not in line:
         yield Mistake(f"{place}scenarios", "nothing", _LISTS["scenarios"])
@@ -196,7 +196,7 @@ def _text(key: str, value: object) -> Iterator[Mistake]:
 
 
 def _tables(value: object) -> list[dict[str, Any]]:
-    """The tables of a list; none if it has anything else."""
+    """Return the value if it is a list of tables, otherwise an empty list."""
     items = cast("list[Any]", value) if isinstance(value, list) else []
     return items if all(isinstance(each, dict) for each in items) else []
 

@@ -1,4 +1,4 @@
-"""A password that a scenario may change."""
+"""The inventory table for the password rotation test."""
 
 from __future__ import annotations
 
@@ -13,9 +13,11 @@ class Rotation(Table):
     """A database's password that a disruptive scenario changes in Vault, and then changes back."""
 
     secret: kinds.Namespaced
-    """the ExternalSecret that copies it from Vault. The database's pod has it as `MARIADB_PASSWORD`, `MYSQL_PASSWORD`
-    or `POSTGRES_PASSWORD`"""
+    """the ExternalSecret that syncs the password from Vault.
+
+    The database pod must read it as `MARIADB_PASSWORD`, `MYSQL_PASSWORD` or `POSTGRES_PASSWORD`
+    """
     application: kinds.Namespaced
     """the Service of an application that uses this database; its first port serves HTTP"""
     path: kinds.UrlPath = "/"
-    """where the application answers with status 200 only if it can log in to the database"""
+    """a URL path that returns HTTP 200 only if the application can log in to the database"""

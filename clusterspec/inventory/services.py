@@ -1,4 +1,4 @@
-"""The services on and around a cluster. The string below a field is its explanation in the reference."""
+"""Inventory tables for the services in and around a cluster. Field docstrings become the reference."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
 _RESERVED = (".example", ".test", ".localhost", ".local", ".internal", ".home.arpa", ".lan", ".svc")
-"""Endings of names that no public server has."""
+"""Reserved DNS suffixes, which no public server uses."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,7 +19,7 @@ class Dns(Table):
     """The cluster's DNS zone and its delegation. Durations are seconds."""
 
     nameservers: tuple[kinds.Domain, ...]
-    """the NS records at the parent zone; all these names lead to the VPS"""
+    """the NS records at the parent zone; all these names resolve to the VPS"""
     parent: kinds.Domain
     """the parent zone, which delegates the cluster's zone"""
     refresh: kinds.Duration
@@ -31,16 +31,18 @@ class Dns(Table):
     parent_server: kinds.Address | None = None
     """the address of a name server of the parent zone; the lab builds this server and needs the address"""
     expire: kinds.LongDuration = 604800.0
-    """the minimum SOA expire: for this time the VPS serves the zone while the primary is down"""
+    """the lower limit for SOA expire: how long the VPS serves the zone while the primary is down"""
     minimum: kinds.Duration = 3600.0
-    """the maximum SOA minimum: for this time resolvers remember that a name does not exist"""
+    """the upper limit for SOA minimum, the negative caching TTL"""
     owner_id: kinds.Text = "external-dns"
     """external-dns' `--txt-owner-id`, which its ownership TXT records contain"""
     api_service: kinds.Label = "powerdns-api"
     """the Service of PowerDNS' API, in the namespace of `[services.powerdns]`"""
     direct_zone: kinds.Domain | None = None
-    """a zone that external-dns writes by the API of the VPS' name server. This key and the next two are the roadmap's
-    ways to faster names; each may be `cluster.domain`"""
+    """a zone that external-dns updates through the API of the VPS name server.
+
+    This key and the next two are the roadmap's options for faster DNS propagation; each may equal `cluster.domain`
+    """
     hosted_zone: kinds.Domain | None = None
     """a zone that external-dns writes at `parent_server`, without the VPS"""
     short_refresh_zone: kinds.Domain | None = None
@@ -72,29 +74,29 @@ class Storage(Table):
     """the StorageClass whose volumes pods on several nodes can mount at once; default: one with a provisioner for NFS,
     SMB or CephFS"""
     list_volumes: kinds.Command | None = None
-    """prints a line for each volume of this cluster and its predecessors on the hypervisor, with the name of its
-    PersistentVolume in it; default: `rebuild.residue.volumes`"""
+    """a command that prints one line, including the PersistentVolume name, for each hypervisor volume of this cluster and its predecessors; default: `rebuild.residue.volumes`"""
 
 
 @dataclass(frozen=True, slots=True)
 class AcmeEnvironment(Table):
-    """One ACME authority."""
+    """An ACME CA."""
 
     directory: kinds.Url
-    """the URL of its ACME directory"""
+    """the ACME directory URL"""
     roots: kinds.File | None = None
-    """a PEM file with its root certificates; default: the roots of the vantage point. Not allowed in the lab, whose
-    authorities get new roots with each build"""
+    """a PEM file with the CA's root certificates; default: the vantage point's trust store.
+
+    Not allowed in the lab, which generates new roots with each build
+    """
     organization: kinds.Text = "Let's Encrypt"
-    """without `roots`: the organization (O) that its certificates name as their issuer, as the roots of the vantage
-    point include those of other authorities"""
+    """without `roots`: the expected issuer organization (O), because the trust store also includes other CAs"""
     rate_limits: kinds.Flag | None = None
-    """`false`: a scenario may have a certificate renewed again and again. Default: `true`, unless the directory has a
+    """`false`: a scenario may renew a certificate repeatedly. Default: `true`, unless the directory has a
     private address or a reserved name, such as one in `.internal` or `.example`"""
 
     @property
     def is_limited(self) -> bool:
-        """Whether its certificates must be spared. `roots` does not tell: Let's Encrypt's staging needs them too."""
+        """Whether the CA has rate limits. `roots` is no indicator: Let's Encrypt staging needs it too."""
         if self.rate_limits is not None:
             return self.rate_limits
         try:
@@ -104,13 +106,13 @@ class AcmeEnvironment(Table):
 
     @property
     def host(self) -> str:
-        """The public host of its directory."""
+        """The hostname of the ACME directory."""
         return urlsplit(self.directory).hostname or ""
 
 
 @dataclass(frozen=True, slots=True)
 class Acme(Table):
-    """The ACME authorities of the public names."""
+    """The ACME CAs that issue certificates for public hostnames."""
 
     issuer: kinds.Label
     """the ClusterIssuer that each Ingress names, the same in both environments"""
@@ -139,7 +141,7 @@ class InternalCa(Table):
     """The internal certificate authority, which signs certificates for connections between pods."""
 
     issuer: kinds.Label = "cluster-internal-ca"
-    """its ClusterIssuer"""
+    """the internal CA's ClusterIssuer"""
     bundle: kinds.Domain = "cluster-internal-ca-bundle"
     """the ConfigMap with the root certificates that programs in the cluster trust, in every namespace that needs it"""
     bundle_key: kinds.Text = "ca-certificates.crt"
@@ -151,13 +153,13 @@ class Vps(Table):
     """The services on the VPS."""
 
     services: Literal["s6", "systemd"]
-    """what supervises its services: `"s6"` (lab) or `"systemd"`"""
+    """the service manager: `"s6"` (lab) or `"systemd"`"""
     name_server: kinds.Text = "pdns"
     """the service of the secondary DNS server"""
     proxy: kinds.Text = "nginx"
     """the service that accepts connections on port 443"""
     metrics_port: kinds.Port | None = None
-    """the port of its DNS server's metrics over HTTP, on loopback"""
+    """the loopback port on which the DNS server serves metrics over HTTP"""
     own_sites: tuple[kinds.Domain, ...] = ()
     """host names outside `cluster.domain` that the VPS serves itself"""
 
@@ -167,13 +169,13 @@ class Vault(Table):
     """Vault."""
 
     workload: kinds.Label = "instance"
-    """the name of its StatefulSet, of the Service for all its servers, and the prefix of each server's name"""
+    """the name of Vault's StatefulSet and Service, and the prefix of its pod names"""
     servers: kinds.Count = 3
-    """the number of its servers"""
+    """the number of Vault servers"""
     engine: kinds.Text = "kv"
     """the mount of the KV version 2 engine with the platform's secrets; scenarios write below `clusterspec/` in it"""
     unseal_keys: kinds.Domain = "instance-unseal-keys"
-    """the Secret, in Vault's namespace, from which servers are unsealed; its keys with `unseal` in their names count"""
+    """the Secret in Vault's namespace that holds the unseal keys, under keys whose names contain `unseal`"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -202,10 +204,10 @@ class Identity(Table):
     kind: Literal["keycloak", "authentik"]
     """the product; the lab's is `"keycloak"`"""
     issuer: kinds.Url
-    """the issuer of its tokens, at `services.identity.host`. `{client}` stands for the client ID, where each client
+    """the OIDC issuer URL, at `services.identity.host`. `{client}` stands for the client ID, where each client
     has an issuer of its own (authentik: `https://auth.example.org/application/o/{client}/`)"""
     allowed_group: kinds.Text | None = None
-    """the group whose members may sign in. Without it every user may, and refusals of outsiders are *unsupported*"""
+    """the group whose members may sign in. If unset, all users may, and access denial scenarios are *unsupported*"""
     code_lifetime: kinds.Duration = 60.0
     """the lifetime of an authorization code; at most ten minutes (RFC 6749, 4.1.2)"""
     administrator: kinds.Text = "admin"
@@ -234,30 +236,33 @@ class RelyingParty(Table):
     scopes: tuple[kinds.Text, ...]
     """the requested scopes; `openid` is one of them"""
     username_claim: kinds.Text | None = None
-    """the claim that becomes the account's name; without it, scenarios about accounts are *unsupported*"""
+    """the OIDC claim that becomes the account's name; without it, scenarios about accounts are *unsupported*"""
     admin_group: kinds.Text | None = None
     """the group whose members are administrators of the application; without it this is not checked"""
     administrator: kinds.Text | None = None
-    """the account behind the credential `<application>-admin`; by default the usual one of the application"""
+    """the user name for the credential `<application>-admin`; default: the application's standard admin user"""
     role: kinds.Text | None = None
     """Vault: the role of the auth method"""
 
 
 @dataclass(frozen=True, slots=True)
 class Repository(Table):
-    """The owner's repository of manifests."""
+    """Your manifest repository."""
 
     path: kinds.Folder
     """the folder of the checkout"""
     waivers: kinds.File | None = None
     """the file of waivers; default: `clusterspec-waivers.toml` in the repository, if it exists"""
     environment: tuple[kinds.Text, ...] = ()
-    """what runs a command in the checkout's own environment, such as `["direnv", "exec", "."]`. The following commands
-    run in it, and in `path`; no scenario runs a program of the repository without them"""
+    """a command prefix that loads the checkout's environment, such as `["direnv", "exec", "."]`.
+
+    The commands below run in that environment, in `path`; scenarios run no repository program unless it is configured
+    here
+    """
     tflint: tuple[kinds.Text, ...] = ()
     """runs TFLint: `["tflint"]`"""
     install_hooks: tuple[kinds.Text, ...] = ()
-    """installs the hooks of Git, such as `["pre-commit", "install"]`. A disruptive scenario runs it in a copy without a
+    """installs the Git hooks, such as `["pre-commit", "install"]`. A disruptive scenario runs it in a copy without a
     remote, and commits there"""
     plan: tuple[kinds.Text, ...] = ()
     """runs `plan` in the Terraform root that creates the keys for the tailnet; for a disruptive scenario"""
@@ -270,24 +275,26 @@ class Gitops(Table):
     """Flux, which applies the platform's Git repository."""
 
     branch: kinds.Text | None = None
-    """the branch with the platform's manifests; without it, as when Flux follows a tag, scenarios that ask the Git
+    """the branch with the platform's manifests; without it, as when Flux follows a tag, scenarios that query the Git
     server are *unsupported*"""
     namespace: kinds.Label = "flux-system"
     """the namespace of Flux' Deployments"""
     source: kinds.Label = "flux-system"
-    """the GitRepository with the platform's manifests, and the Secret with its login, both in this namespace"""
+    """the GitRepository with the platform's manifests, and the Secret with its credentials, both in this namespace"""
     kustomization: kinds.Label = "flux-system"
     """the root Kustomization, which creates the others, in this namespace"""
     url: kinds.Text | None = None
-    """the address by which `git` reaches the repository from the workstation; default: that of the GitRepository.
-    A public repository needs no credential at its `https://` address"""
+    """the clone URL to use from the workstation; default: the GitRepository's URL.
+
+    A public repository needs no credential over `https://`
+    """
     helm: kinds.Flag = True
     """`false`: the cluster has no helm-controller, and scenarios about HelmReleases are *unsupported*"""
     webhook: kinds.Flag = False
     """`true`: the Git server reports every push to a Receiver of Flux"""
     writable: kinds.Flag = False
     """`true`: scenarios may push branches of their own, `clusterspec-…`, and delete them afterwards. They never change
-    another branch. This needs the credential `git-push`, unless the other one may push, too"""
+    another branch. This needs the credential `git-push`, unless the read credential can also push"""
     unowned: tuple[kinds.Text, ...] = ()
     """objects that may exist, or be changed, outside Git: patterns such as `"ConfigMap kube-system/*"` or
     `"Namespace default"`, in which `*` stands for any characters"""
@@ -305,7 +312,7 @@ class Registry(Table):
     """The platform's container registry, a pull-through cache of other registries."""
 
     mirrored: tuple[kinds.Domain, ...]
-    """the cached registries, as image names contain them; every node has a mirror for each"""
+    """the upstream registries, as written in image names; every node must have a mirror for each"""
     unseen: tuple[kinds.Text, ...]
     """small images with BusyBox that are not in the registry yet, by name and tag; only the name counts. Every run
     pulls one, which then stays in the registry. When none is left the scenario is *unknown*, until you remove them
@@ -317,25 +324,30 @@ class Service(Table):
     """One service on the cluster."""
 
     namespace: kinds.Label
-    """its namespace"""
+    """the service's namespace"""
     host: kinds.Domain | None = None
-    """its host name: `cluster.domain` or a name under it. An Ingress with TLS must publish it"""
+    """the service's hostname: `cluster.domain` or a subdomain. An Ingress with TLS must publish it"""
     answer: kinds.Text | None = None
-    """a text in the body or the `Location` of its answer at `https://<host>/`, whose status must then be below 500. By
-    default any 2xx, 3xx or 401 will do that is not the ingress controller's answer for an unknown host"""
+    """text expected in the body or `Location` header of the response from `https://<host>/`, whose status must then be below 500.
+
+    By default, any 2xx, 3xx or 401 passes unless it is the ingress controller's response for an unknown host
+    """
     workload: kinds.Label | None = None
-    """its Deployment (MetalLB: the speaker's DaemonSet), if its name differs from the table's; faults need it"""
+    """the Deployment (MetalLB: the speaker DaemonSet), if named differently from the table; used for fault injection"""
     public_paths: tuple[kinds.UrlPath, ...] = ()
-    """the paths of its host, each with all paths below it, that anyone may read without a login. The longest path in
+    """the path prefixes that anyone may read without a login. The longest path in
     both lists decides. Default for `/`: public for the test website, the identity provider and the applications in
     `[relying_parties]`, which have a login of their own; any other website needs a login"""
     login_paths: tuple[kinds.UrlPath, ...] = ()
-    """likewise, the paths at which an anonymous client must be rejected or sent to a login"""
+    """the path prefixes at which an anonymous client must be rejected or redirected to a login"""
     upload_megabytes: kinds.Count | None = None
-    """the size of a request that its host must accept, such as a `git push` or an image layer"""
+    """the request size in megabytes that the host must accept, such as for a `git push` or an image layer"""
     path: kinds.UrlPath | None = None
-    """where its website is requested instead of `/`. Default: `/`; but if its Ingresses lack that, one of their paths,
-    unless it has an `answer`, or is the test website, the identity provider or an application with pages"""
+    """the URL path to request.
+
+    Default: `/`. If no Ingress routes `/`, one of the routed paths is used, unless the service sets `answer` or is
+    the test website, the identity provider or an application with pages
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -347,7 +359,7 @@ class SecretRef(Table):
     name: kinds.Domain
     """the Secret's name"""
     key: kinds.Text
-    """the key in it"""
+    """the key in the Secret"""
 
 
 @dataclass(frozen=True, slots=True)

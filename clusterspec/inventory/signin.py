@@ -1,4 +1,4 @@
-"""Sign-in at any provider. The string below a field is its explanation in the reference."""
+"""The inventory table for SSO with any provider. Field docstrings become the reference."""
 
 from __future__ import annotations
 
@@ -18,13 +18,17 @@ class SignIn(Table):
     """Sign-in at any OpenID Connect provider, or at a proxy's portal."""
 
     issuer: kinds.Url | None = None
-    """the provider's issuer, below which its discovery document is; `{client}` stands for a client ID. Default:
-    `identity.issuer`. The providers to which logins lead are also found without it"""
+    """the OIDC issuer URL; `{client}` stands for a client ID.
+
+    Default: `identity.issuer`. Providers that logins redirect to are detected even without this key
+    """
     provider: kinds.Domain | None = None
     """the host of the provider's login form, the only one at which the password is typed; default: the issuer's"""
     websites: tuple[kinds.Url, ...] = ()
-    """addresses from which a login must lead to the provider, and at which the test account must arrive. Default:
-    the published hosts whose login leads there"""
+    """URLs that must redirect to the provider for login, and that the test account must be able to open.
+
+    Default: the published hosts that redirect to the provider
+    """
     account: kinds.Text | None = None
     """the user name of a test account without a second factor; its password is the credential `test-account`"""
 

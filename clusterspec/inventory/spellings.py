@@ -1,4 +1,4 @@
-"""Sections whose name in a file is not that of their field: `[timeouts]`, its alias `[timeouts]`, and `[expected]`."""
+"""Legacy section names: `[patience]`, an alias of `[timeouts]`, and the ignored `[expected]`."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from clusterspec.inventory.mistake import Mistake
 
 TIMEOUTS, FIELD = "timeouts", "patience"
 EXPECTED = "expected"
-"""The numbers of scenarios, which pins have replaced."""
+"""An obsolete section with scenario counts, replaced by the pins file."""
 
 
 def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake]]:
-    """Return the document by the fields of `Inventory`, and an error for each timeout that both tables have."""
+    """Rename sections to `Inventory` field names, and report timeouts that are set in both tables."""
     fields = {name: value for name, value in document.items() if name not in {TIMEOUTS, EXPECTED}}
     if TIMEOUTS not in document:
         return fields, []
@@ -31,7 +31,7 @@ def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake
 
 
 def as_written(mistake: Mistake, document: Mapping[str, Any]) -> Mistake:
-    """Return an error with the name that this file has, or should have, for the section."""
+    """Rewrite an error to say `timeouts`, unless the file uses only the legacy section name."""
     if FIELD in document and TIMEOUTS not in document:
         return mistake
     return Mistake(*(re.sub(rf"(?<![\w.]){FIELD}\b", TIMEOUTS, each) for each in mistake))

@@ -1,4 +1,4 @@
-"""The tailnet between the cluster and the VPS. The string below a field is its explanation in the reference."""
+"""The inventory table for the tailnet between the cluster and the VPS."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ API_KEY, AUTHORITY = "headscale-api", "headscale-ca"
 
 @dataclass(frozen=True, slots=True)
 class Tailnet(Table):
-    """Tailscale's clients, and Headscale 0.26 or newer.
+    """Tailscale clients, and Headscale 0.26 or newer.
 
-    The suite asks Headscale from the VPS, with the credential `headscale-api`. The credential `headscale-ca` has the
-    roots of its certificate, unless they are public.
+    The suite queries Headscale from the VPS with the credential `headscale-api`. If Headscale uses a private CA, the
+    credential `headscale-ca` holds the root certificates.
     """
 
     control: kinds.Url
@@ -26,7 +26,7 @@ class Tailnet(Table):
     service: kinds.Text | None = None
     """Headscale's service, if it runs on the VPS; a disruptive scenario then stops it for half a minute"""
     workers: kinds.Flag = True
-    """whether the workers are in the tailnet too; each node has its name there"""
+    """whether the workers also join the tailnet; each node uses its node name there"""
     direct: kinds.Flag = True
     """whether the VPS must reach the control-plane nodes without a relay"""
     days_left: kinds.Count = 30

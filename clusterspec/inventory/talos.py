@@ -1,4 +1,4 @@
-"""What the nodes of Talos are planned to run. The string below a field is its explanation in the reference."""
+"""The inventory table for the expected Talos version and extensions."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ from clusterspec.inventory.cluster import WORKER, Node, Table
 
 @dataclass(frozen=True, slots=True)
 class Talos(Table):
-    """The image of the nodes."""
+    """The Talos image of the nodes."""
 
     version: kinds.Version
     """the version of Talos on every node"""
     extensions: tuple[kinds.Word, ...] = ()
-    """the system extensions of every node, as `talosctl get extensions` names them; it may have no others"""
+    """the system extensions of every node, as `talosctl get extensions` names them; no others are allowed"""
     worker_extensions: tuple[kinds.Word, ...] = ()
-    """those that only the workers have besides"""
+    """additional extensions that only the workers have"""
 
     def extensions_of(self, node: Node) -> frozenset[str]:
-        """Return the extensions that are planned for a node."""
+        """Return the extensions that are expected on a node."""
         return frozenset((*self.extensions, *(self.worker_extensions if node.role == WORKER else ())))

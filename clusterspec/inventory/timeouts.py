@@ -23,7 +23,7 @@ DEFAULTS: Mapping[str, Waiting] = {
     "no_writes": Waiting(30.0, every=1.0, hold=5.0),
     "node_ready": Waiting(600.0, every=2.0, hold=5.0),
     "pod_ready": Waiting(120.0),
-    # ingress-nginx gives an Ingress its address once a minute, and external-dns looks once a minute by default.
+    # ingress-nginx gives an Ingress its address once a minute, and external-dns polls once a minute by default.
     "record_written": Waiting(150.0),
     "reload": Waiting(180.0),
     "restored": Waiting(600.0),
@@ -39,7 +39,7 @@ DEFAULTS: Mapping[str, Waiting] = {
     "website_answers": Waiting(60.0, every=1.0, hold=2.0),
     "workload": Waiting(600.0, every=2.0, hold=5.0),
     "zone_transfer": Waiting(120.0),
-    # After a failure; of these only `within` counts.
+    # Recovery times after a failure. Only `within` is used.
     "balancer_recovers": Waiting(30.0),
     "cold_start": Waiting(600.0),
     "ingress_node_lost": Waiting(90.0),
@@ -51,16 +51,16 @@ DEFAULTS: Mapping[str, Waiting] = {
     # On Talos the VIP is free when its owner's session in etcd has expired, after a minute.
     "vip_moves": Waiting(90.0),
 }
-"""By the names that the specification uses."""
+"""The default timeouts, by the names that steps use."""
 
 
 def defaults(dns: Dns | None) -> Mapping[str, Waiting]:
-    """Return the timeouts of an inventory that has none. Each is the same object at every call."""
+    """Return the default timeouts. Every call returns the same objects, so callers can compare identity."""
     return {**DEFAULTS, "certificate_issued": _issued(dns.refresh if dns else 0.0)}
 
 
 @cache
 def _issued(refresh: float) -> Waiting:
-    """The TXT record of a DNS-01 challenge reaches the VPS with the next refresh of the zone."""
+    """Add the zone refresh interval, after which a DNS-01 challenge record reaches the VPS."""
     usual = DEFAULTS["certificate_issued"]
     return Waiting(usual.within + refresh, usual.every)

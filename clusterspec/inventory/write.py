@@ -22,15 +22,15 @@ _COMMAND = re.compile(r"rebuild\.(destroy|procedure|environment|check|residue\..
 
 
 def write(inventory: Inventory) -> str:
-    """The inventory as TOML; loaded again it is equal. Paths are absolute."""
+    """Serialize the inventory as TOML that loads to an equal value. Paths are absolute."""
     return tomli_w.dumps(adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True))
 
 
 def flattened(inventory: Inventory) -> dict[str, str]:
-    """The inventory as one text for each key, such as ``nodes.worker0.address``: to compare two of them."""
+    """Flatten the inventory to strings by dotted key, such as ``nodes.worker0.address``, for comparison."""
     values = adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
     found = dict(_flat(values))
-    # These texts go into reports.
+    # Redact the commands, because these values appear in reports.
     if (rebuild := inventory.rebuild) and rebuild.destroy:
         for key in filter(_COMMAND.fullmatch, found):
             found[key] = rebuild.spoken(json.loads(found[key]))
@@ -38,7 +38,7 @@ def flattened(inventory: Inventory) -> dict[str, str]:
 
 
 def _flat(value: Any, place: str = "") -> Iterator[tuple[str, str]]:
-    """The keys of a table, with those of the tables in it; a table of a list goes by its name."""
+    """Yield dotted keys and values recursively. Tables in a list are identified by name."""
     match value:
         case dict():
             for key, each in cast("dict[str, Any]", value).items():
