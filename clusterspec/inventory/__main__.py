@@ -37,31 +37,33 @@ def main(arguments: list[str] | None = None) -> int:
     )
     check = commands.add_parser("check", help="check that a run has what it needs")
     check.set_defaults(command=preflight.tried)
-    least = commands.add_parser("rights", help="print a ServiceAccount with the minimal RBAC roles for a profile")
-    least.add_argument("--profile", choices=report.ROLES, default=report.ROLES[0])
-    least.set_defaults(command=report.rights, run=None, from_run=False, save=False)
-    for each in (check, least):
-        each.add_argument("inventory", type=parsing.path, metavar="FILE")
-    given = parser.parse_args(arguments)
-    status = answered(given.command, given)
+    rights = commands.add_parser(
+        "rights", help="print a ServiceAccount with the minimal RBAC roles for a profile"
+    )
+    rights.add_argument("--profile", choices=report.ROLES, default=report.ROLES[0])
+    rights.set_defaults(command=report.rights, run=None, from_run=False, save=False)
+    for subparser in (check, rights):
+        subparser.add_argument("inventory", type=parsing.path, metavar="FILE")
+    args = parser.parse_args(arguments)
+    status = answered(args.command, args)
     return 2 if status in {Status.REFUSED, Status.USAGE} else status
 
 
-def _discover(given: argparse.Namespace) -> Answer:
-    if given.file and given.file.exists():
+def _discover(args: argparse.Namespace) -> Answer:
+    if args.file and args.file.exists():
         raise Failure(
-            f"{given.file} exists, and may have your changes\n  to do: name a new file by --output=FILE"
+            f"{args.file} exists, and may have your changes\n  to do: name a new file by --output=FILE"
         )
-    made = init.drafted(given, given.file or Path("inventory.toml"))
-    if given.file:
-        given.file.write_text(made.text, encoding="utf-8")
-    then = (
-        [f"next: clusterspec run --preflight --inventory={given.file}"]
-        if given.file and not made.missing
+    draft = init.drafted(args, args.file or Path("inventory.toml"))
+    if args.file:
+        args.file.write_text(draft.text, encoding="utf-8")
+    next_steps = (
+        [f"next: clusterspec run --preflight --inventory={args.file}"]
+        if args.file and not draft.missing
         else []
     )
-    print("\n".join([*init.remarks(made), *then]), file=sys.stderr)
-    return Answer("" if given.file else made.text, status=1 if made.missing else 0)
+    print("\n".join([*init.remarks(draft), *next_steps]), file=sys.stderr)
+    return Answer("" if args.file else draft.text, status=1 if draft.missing else 0)
 
 
 if __name__ == "__main__":

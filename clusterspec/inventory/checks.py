@@ -34,7 +34,7 @@ CHECKS = (
 
 def run(sections: Mapping[str, Any], known: Collection[Mistake]) -> Iterator[Mistake]:
     """Run every check whose sections could be read. `known` holds the errors already found in them."""
-    whole = sections.keys() - {each.section for each in known}
+    valid_sections = sections.keys() - {mistake.section for mistake in known}
     for check in CHECKS:
-        if whole.issuperset(check.whole) and all(name in sections for name in check.sections):
+        if valid_sections.issuperset(check.whole) and all(name in sections for name in check.sections):
             yield from check.compare(*(sections[name] for name in check.sections))

@@ -38,7 +38,7 @@ PATIENCE = tuple(timeouts.DEFAULTS)
 _VARIABLE = re.compile(r"[A-Z_][A-Z0-9_]*")
 
 
-def _control_plane(cluster: Cluster, nodes: tuple[Node, ...], node: NodeKind) -> Iterator[Mistake]:
+def _check_control_plane_size(cluster: Cluster, nodes: tuple[Node, ...], node: NodeKind) -> Iterator[Mistake]:
     """Require an odd control plane only on the reference platform; others may not use or expose etcd."""
     number = sum(node.role == CONTROLPLANE for node in nodes)
     if nodes and has_conventions(cluster, node) and number % 2 == 0:
@@ -49,7 +49,7 @@ def _control_plane(cluster: Cluster, nodes: tuple[Node, ...], node: NodeKind) ->
         )
 
 
-def _hosts(cluster: Cluster, services: Mapping[str, Service]) -> Iterator[Mistake]:
+def _check_service_hosts(cluster: Cluster, services: Mapping[str, Service]) -> Iterator[Mistake]:
     for name, service in services.items():
         if (
             cluster.domain
@@ -61,17 +61,17 @@ def _hosts(cluster: Cluster, services: Mapping[str, Service]) -> Iterator[Mistak
             )
 
 
-def _kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
+def _check_kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
     if cluster.kubeconfig is None:
         return
-    named = credentials.get(cluster.kubeconfig)
-    if named is None:
+    credential = credentials.get(cluster.kubeconfig)
+    if credential is None:
         yield Mistake(
             "cluster.kubeconfig",
             f'"{cluster.kubeconfig}"',
             f"a name from [credentials]: {', '.join(credentials) or 'there are none'}",
         )
-    elif named.kubernetes_secret is not None:
+    elif credential.kubernetes_secret is not None:
         yield Mistake(
             f"credentials.{cluster.kubeconfig}",
             "kubernetes_secret, which cannot be read without this kubeconfig",
@@ -79,13 +79,13 @@ def _kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iter
         )
 
 
-def _sources(credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
+def _check_credential_sources(credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
     for name, credential in credentials.items():
-        given = [source for source in credential.__slots__ if getattr(credential, source) is not None]
-        if len(given) != 1:
+        sources = [source for source in credential.__slots__ if getattr(credential, source) is not None]
+        if len(sources) != 1:
             yield Mistake(
                 f"credentials.{name}",
-                " and ".join(given) if given else "no source",
+                " and ".join(sources) if sources else "no source",
                 "exactly one of file, environment, kubernetes_secret, command",
             )
         if credential.environment is not None and _VARIABLE.fullmatch(credential.environment) is None:
@@ -97,7 +97,7 @@ def _sources(credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
             )
 
 
-_TAKES: Mapping[str, tuple[frozenset[str], frozenset[str]]] = {
+_KEYS_BY_KIND: Mapping[str, tuple[frozenset[str], frozenset[str]]] = {
     # kind: (required keys, optional keys)
     "local": (frozenset(), frozenset()),
     "namespace": (frozenset({"namespace"}), frozenset({"nameservers", "whole"})),
@@ -105,73 +105,79 @@ _TAKES: Mapping[str, tuple[frozenset[str], frozenset[str]]] = {
 }
 
 
-def _vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec]) -> Iterator[Mistake]:
+def _check_vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec]) -> Iterator[Mistake]:
     for name, vantage in vantages.items():
         key = f"vantages.{name}"
         if cluster.provider == "lab":
-            yield from _lab_vantage(key, vantage)
+            yield from _check_lab_vantage(key, vantage)
             continue
-        needs, may = _TAKES[vantage.kind]
-        for missing in sorted(key_ for key_ in needs if getattr(vantage, key_) is None):
+        required_keys, optional_keys = _KEYS_BY_KIND[vantage.kind]
+        for missing in sorted(key_ for key_ in required_keys if getattr(vantage, key_) is None):
             yield Mistake(f"{key}.{missing}", "nothing", f'a string, which kind "{vantage.kind}" needs')
-        for way in WAYS:
-            if getattr(vantage, way) and way not in needs | may:
+        for connection_key in WAYS:
+            if getattr(vantage, connection_key) and connection_key not in required_keys | optional_keys:
                 yield Mistake(
-                    f"{key}.{way}", f'a key that does not apply to kind "{vantage.kind}"', _takes(vantage.kind)
+                    f"{key}.{connection_key}",
+                    f'a key that does not apply to kind "{vantage.kind}"',
+                    _format_allowed_keys(vantage.kind),
                 )
         if name == "workstation" and vantage.kind == "ssh":
             yield Mistake(f"{key}.kind", '"ssh"', '"local" or "namespace": the suite itself runs there')
 
 
-def _takes(kind: str) -> str:
-    needs, may = _TAKES[kind]
-    keys = ["kind", *sorted(needs), *sorted(may), "address", "tailnet_address"]
+def _format_allowed_keys(kind: str) -> str:
+    required_keys, optional_keys = _KEYS_BY_KIND[kind]
+    keys = ["kind", *sorted(required_keys), *sorted(optional_keys), "address", "tailnet_address"]
     return ", ".join(keys)
 
 
-def _lab_vantage(key: str, vantage: VantageSpec) -> Iterator[Mistake]:
+def _check_lab_vantage(key: str, vantage: VantageSpec) -> Iterator[Mistake]:
     if vantage.kind != "namespace":
         yield Mistake(f"{key}.kind", f'"{vantage.kind}"', '"namespace", for the provider "lab"')
-    for way in WAYS:
-        if getattr(vantage, way) and way not in ("nameservers", "whole"):
+    for connection_key in WAYS:
+        if getattr(vantage, connection_key) and connection_key not in ("nameservers", "whole"):
             yield Mistake(
-                f"{key}.{way}", "a value", "nothing: the lab creates this machine and its connection settings"
+                f"{key}.{connection_key}",
+                "a value",
+                "nothing: the lab creates this machine and its connection settings",
             )
 
 
-def _lab(
+def _check_lab_machines(
     cluster: Cluster, nodes: tuple[Node, ...], vantages: Mapping[VantageName, VantageSpec]
 ) -> Iterator[Mistake]:
     """Require an address for each lab machine, and reject values that the lab build generates."""
     if cluster.provider != "lab":
         return
-    for made in ("identity", "kubeconfig", "context"):
-        if getattr(cluster, made) is not None:
+    for generated_key in ("identity", "kubeconfig", "context"):
+        if getattr(cluster, generated_key) is not None:
             yield Mistake(
-                f"cluster.{made}", "a value", 'nothing: the provider "lab" generates a new one with each build'
+                f"cluster.{generated_key}",
+                "a value",
+                'nothing: the provider "lab" generates a new one with each build',
             )
     if cluster.gateway is None:
         yield Mistake("cluster.gateway", "nothing", 'an IPv4 address, which the provider "lab" needs')
-    wanted: dict[VantageName, tuple[str, ...]] = {
+    required: dict[VantageName, tuple[str, ...]] = {
         "workstation": ("address",),
         "internet": ("address",),
         "vps": ("address", "tailnet_address"),
     }
     empty = VantageSpec(kind="namespace")
-    for name, keys in wanted.items():
-        present = vantages.get(name, empty)
-        for key in (key for key in keys if getattr(present, key) is None):
+    for name, keys in required.items():
+        vantage = vantages.get(name, empty)
+        for key in (key for key in keys if getattr(vantage, key) is None):
             yield Mistake(
                 f"vantages.{name}.{key}", "nothing", 'an IPv4 address, which the provider "lab" needs'
             )
-    for each in nodes:
-        if each.name in LAB_MACHINES:
+    for node in nodes:
+        if node.name in LAB_MACHINES:
             yield Mistake(
-                f"nodes[{each.name}].name", f'"{each.name}"', f"a name other than {', '.join(LAB_MACHINES)}"
+                f"nodes[{node.name}].name", f'"{node.name}"', f"a name other than {', '.join(LAB_MACHINES)}"
             )
 
 
-def _lab_keys(
+def _check_lab_keys(
     cluster: Cluster,
     nodes: tuple[Node, ...],
     node: NodeKind,
@@ -182,61 +188,61 @@ def _lab_keys(
     """Require the keys that are optional for other clusters but needed to build the lab."""
     if cluster.provider != "lab":
         return
-    of_cluster = ("domain", "kubernetes_version", "node_network", "pod_network", "service_network")
-    wanted: dict[str, object] = {
-        **{f"cluster.{key}": getattr(cluster, key) for key in of_cluster},
+    cluster_keys = ("domain", "kubernetes_version", "node_network", "pod_network", "service_network")
+    required: dict[str, object] = {
+        **{f"cluster.{key}": getattr(cluster, key) for key in cluster_keys},
         "nodes": nodes,
         "node.services": node.services,
         **{f"vips.{key}": getattr(vips, key) for key in vips.__slots__},
         "pools": pools,
         "routes.advertised": routes.advertised,
     }
-    for key in (key for key, value in wanted.items() if not value):
+    for key in (key for key, value in required.items() if not value):
         yield Mistake(key, "nothing", 'a value, which the provider "lab" needs')
 
 
-def _resolvers(
+def _check_resolvers(
     cluster: Cluster, node: NodeKind, vantages: Mapping[VantageName, VantageSpec]
 ) -> Iterator[Mistake]:
-    asked_from_outside = has_conventions(cluster, node) and "internet" in vantages
-    if not node.resolvers and (cluster.provider == "lab" or asked_from_outside):
+    is_queried_from_internet = has_conventions(cluster, node) and "internet" in vantages
+    if not node.resolvers and (cluster.provider == "lab" or is_queried_from_internet):
         allowed = "at least one IPv4 address, because scenarios query it from the public internet"
         yield Mistake("node.resolvers", "nothing", allowed)
 
 
-def _existing(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
-    has_way = cluster.kubeconfig is not None or cluster.context is not None
+def _check_unused_kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
+    has_access = cluster.kubeconfig is not None or cluster.context is not None
     # The default kubeconfig must not silently replace one that the user forgot to refer to.
     is_forgotten = "kubeconfig" in credentials and cluster.name != UNNAMED
-    if cluster.provider == "existing" and not has_way and is_forgotten:
+    if cluster.provider == "existing" and not has_access and is_forgotten:
         yield Mistake(
             "cluster.kubeconfig", "nothing", 'a name from [credentials], which the provider "existing" needs'
         )
 
 
-def _patience_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Mistake]:
+def _check_timeout_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Mistake]:
     """Reject likely misspellings of timeout names. Lab units and custom steps may use any other name."""
-    usual = timeouts.defaults(dns)
-    for name in (name for name in usual if patience.get(name, usual[name]) is usual[name]):
-        for near in difflib.get_close_matches(name, patience.keys() - {*PATIENCE}, n=1, cutoff=0.75):
+    defaults = timeouts.defaults(dns)
+    for name in (name for name in defaults if patience.get(name, defaults[name]) is defaults[name]):
+        for similar_name in difflib.get_close_matches(name, patience.keys() - {*PATIENCE}, n=1, cutoff=0.75):
             yield Mistake(
-                f"patience.{near}",
+                f"patience.{similar_name}",
                 f'an unknown key (did you mean "{name}"?)',
                 f'a duration for "{name}", which steps need',
             )
 
 
-def _patience(patience: Mapping[str, Timeouts]) -> Iterator[Mistake]:
-    for name, one in patience.items():
-        if one.every > one.within:
+def _check_poll_intervals(patience: Mapping[str, Timeouts]) -> Iterator[Mistake]:
+    for name, timeout in patience.items():
+        if timeout.every > timeout.within:
             yield Mistake(
                 f"patience.{name}.every",
-                f"{one.every:g} s",
-                f"at most the timeout ({one.within:g} s, set by `within`)",
+                f"{timeout.every:g} s",
+                f"at most the timeout ({timeout.within:g} s, set by `within`)",
             )
 
 
-def _capabilities(cluster: Cluster, capabilities: Capabilities) -> Iterator[Mistake]:
+def _check_capabilities(cluster: Cluster, capabilities: Capabilities) -> Iterator[Mistake]:
     if cluster.provider == "lab":
         return
     if cluster.variants:
@@ -256,7 +262,9 @@ def _capabilities(cluster: Cluster, capabilities: Capabilities) -> Iterator[Mist
         )
 
 
-def _power(cluster: Cluster, capabilities: Capabilities, power: PowerCommands | None) -> Iterator[Mistake]:
+def _check_power(
+    cluster: Cluster, capabilities: Capabilities, power: PowerCommands | None
+) -> Iterator[Mistake]:
     if power is None:
         if cluster.provider != "lab" and capabilities.power:
             yield Mistake("power", "nothing", "a table with off, on, status, which capabilities.power needs")
@@ -267,11 +275,15 @@ def _power(cluster: Cluster, capabilities: Capabilities, power: PowerCommands | 
         command: tuple[str, ...] = getattr(power, name)
         if not any("{node}" in word for word in command):
             yield Mistake(
-                f"power.{name}", "a command that names no node", "a command with {node} in one of its arguments"
+                f"power.{name}",
+                "a command that names no node",
+                "a command with {node} in one of its arguments",
             )
 
 
-def _nightly(cluster: Cluster, credentials: Mapping[str, Credential], nightly: Nightly) -> Iterator[Mistake]:
+def _check_nightly(
+    cluster: Cluster, credentials: Mapping[str, Credential], nightly: Nightly
+) -> Iterator[Mistake]:
     """Validate `[nightly]`. Its credentials must be readable while the cluster is down."""
     for key, name in nightly.credentials.items():
         if name not in credentials:
@@ -294,7 +306,7 @@ def _nightly(cluster: Cluster, credentials: Mapping[str, Credential], nightly: N
         )
 
 
-def _paths(services: Mapping[str, Service]) -> Iterator[Mistake]:
+def _check_service_paths(services: Mapping[str, Service]) -> Iterator[Mistake]:
     public = {(service.host, path) for service in services.values() for path in service.public_paths}
     for name, service in services.items():
         if service.host is None and (service.public_paths or service.login_paths):
@@ -311,19 +323,19 @@ def _paths(services: Mapping[str, Service]) -> Iterator[Mistake]:
 
 
 CHECKS = (
-    Check(_existing, ("cluster", "credentials")),
-    Check(_resolvers, ("cluster", "node", "vantages")),
-    Check(_kubeconfig, ("cluster", "credentials"), whole=("credentials",)),
-    Check(_control_plane, ("cluster", "nodes", "node"), whole=("nodes",)),
-    Check(_hosts, ("cluster", "services")),
-    Check(_paths, ("services",)),
-    Check(_sources, ("credentials",)),
-    Check(_vantages, ("cluster", "vantages"), whole=("vantages",)),
-    Check(_lab, ("cluster", "nodes", "vantages"), whole=("vantages",)),
-    Check(_lab_keys, ("cluster", "nodes", "node", "vips", "pools", "routes"), whole=("nodes", "pools")),
-    Check(_patience_names, ("patience", "dns"), whole=("patience",)),
-    Check(_patience, ("patience",)),
-    Check(_capabilities, ("cluster", "capabilities")),
-    Check(_power, ("cluster", "capabilities", "power")),
-    Check(_nightly, ("cluster", "credentials", "nightly"), whole=("credentials",)),
+    Check(_check_unused_kubeconfig, ("cluster", "credentials")),
+    Check(_check_resolvers, ("cluster", "node", "vantages")),
+    Check(_check_kubeconfig, ("cluster", "credentials"), whole=("credentials",)),
+    Check(_check_control_plane_size, ("cluster", "nodes", "node"), whole=("nodes",)),
+    Check(_check_service_hosts, ("cluster", "services")),
+    Check(_check_service_paths, ("services",)),
+    Check(_check_credential_sources, ("credentials",)),
+    Check(_check_vantages, ("cluster", "vantages"), whole=("vantages",)),
+    Check(_check_lab_machines, ("cluster", "nodes", "vantages"), whole=("vantages",)),
+    Check(_check_lab_keys, ("cluster", "nodes", "node", "vips", "pools", "routes"), whole=("nodes", "pools")),
+    Check(_check_timeout_names, ("patience", "dns"), whole=("patience",)),
+    Check(_check_poll_intervals, ("patience",)),
+    Check(_check_capabilities, ("cluster", "capabilities")),
+    Check(_check_power, ("cluster", "capabilities", "power")),
+    Check(_check_nightly, ("cluster", "credentials", "nightly"), whole=("credentials",)),
 )

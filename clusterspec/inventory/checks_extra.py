@@ -9,28 +9,28 @@ from typing import Any, cast
 from clusterspec.inventory.errors import looks_secret
 from clusterspec.inventory.mistake import Check, Mistake
 
-_NAMES_ONE = re.compile(r"(name|namespace|path|url|file|endpoint|credential)s?$", re.IGNORECASE)
+_REFERENCE_SUFFIX = re.compile(r"(name|namespace|path|url|file|endpoint|credential)s?$", re.IGNORECASE)
 """Matches keys that only refer to a secret, such as `secret_name`."""
 _PASSWORD_IN_URL = re.compile(r"://[^/@\s:]*:[^/@\s]+@")
 
 
-def _no_secret(extra: Mapping[str, Any]) -> Iterator[Mistake]:
-    for key, value in _texts("extra", dict(extra)):
+def _check_no_secrets(extra: Mapping[str, Any]) -> Iterator[Mistake]:
+    for key, value in _walk_strings("extra", dict(extra)):
         name = key.rpartition(".")[2]
-        if (looks_secret(name) and not _NAMES_ONE.search(name)) or _PASSWORD_IN_URL.search(value):
+        if (looks_secret(name) and not _REFERENCE_SUFFIX.search(name)) or _PASSWORD_IN_URL.search(value):
             allowed = "no secret: define it in [credentials] and refer to it with a key that ends in _name"
             yield Mistake(key, "a literal secret (not shown)", allowed)
 
 
-def _texts(key: str, value: object) -> Iterator[tuple[str, str]]:
+def _walk_strings(key: str, value: object) -> Iterator[tuple[str, str]]:
     if isinstance(value, dict):
-        for name, each in cast("dict[str, object]", value).items():
-            yield from _texts(f"{key}.{name}", each)
+        for name, child in cast("dict[str, object]", value).items():
+            yield from _walk_strings(f"{key}.{name}", child)
     elif isinstance(value, list):
-        for each in cast("list[object]", value):
-            yield from _texts(key, each)
+        for child in cast("list[object]", value):
+            yield from _walk_strings(key, child)
     elif isinstance(value, str):
         yield key, value
 
 
-CHECKS = (Check(_no_secret, ("extra",)),)
+CHECKS = (Check(_check_no_secrets, ("extra",)),)

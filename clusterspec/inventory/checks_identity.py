@@ -16,7 +16,7 @@ LONGEST_CODE = 600.0
 """The maximum lifetime of an authorization code in seconds (RFC 6749, 4.1.2)."""
 
 
-def _provider(identity: Identity | None, services: Mapping[str, Service]) -> Iterator[Mistake]:
+def _check_provider(identity: Identity | None, services: Mapping[str, Service]) -> Iterator[Mistake]:
     if identity is None:
         return
     host, service = urlsplit(identity.issuer).hostname, services.get("identity")
@@ -34,21 +34,27 @@ def _provider(identity: Identity | None, services: Mapping[str, Service]) -> Ite
         )
 
 
-def _parties(identity: Identity | None, parties: Mapping[str, RelyingParty]) -> Iterator[Mistake]:
+def _check_relying_parties(
+    identity: Identity | None, parties: Mapping[str, RelyingParty]
+) -> Iterator[Mistake]:
     if parties and identity is None:
         yield Mistake("identity", "nothing", "a table, which [relying_parties] needs")
     owners: dict[str, str] = {}
     for name, party in parties.items():
         key = f"relying_parties.{name}"
         if name not in applications.NAMES:
-            near = difflib.get_close_matches(name, applications.NAMES, n=1)
-            found = (
-                f'an unknown application (did you mean "{near[0]}"?)' if near else "an unknown application"
+            suggestions = difflib.get_close_matches(name, applications.NAMES, n=1)
+            description = (
+                f'an unknown application (did you mean "{suggestions[0]}"?)'
+                if suggestions
+                else "an unknown application"
             )
-            yield Mistake(key, found, "the name of a folder in applications/")
-        first = owners.setdefault(party.client_id, key)
-        if first != key:
-            yield Mistake(f"{key}.client_id", f'"{party.client_id}", which {first} has too', "a unique client ID")
+            yield Mistake(key, description, "the name of a folder in applications/")
+        first_owner = owners.setdefault(party.client_id, key)
+        if first_owner != key:
+            yield Mistake(
+                f"{key}.client_id", f'"{party.client_id}", which {first_owner} has too', "a unique client ID"
+            )
         if "openid" not in party.scopes:
             yield Mistake(
                 f"{key}.scopes", 'no "openid"', "a list that includes it: OpenID Connect requires this scope"
@@ -60,7 +66,7 @@ def _parties(identity: Identity | None, parties: Mapping[str, RelyingParty]) -> 
             )
 
 
-def _sign_in(
+def _check_sign_in(
     sign_in: SignIn | None, identity: Identity | None, credentials: Mapping[str, Credential]
 ) -> Iterator[Mistake]:
     if sign_in is None or sign_in.account is None:
@@ -76,7 +82,7 @@ def _sign_in(
         yield Mistake("sign_in.issuer", "nothing", allowed)
 
 
-def _lab(cluster: Cluster, identity: Identity | None) -> Iterator[Mistake]:
+def _check_lab_provider(cluster: Cluster, identity: Identity | None) -> Iterator[Mistake]:
     if cluster.provider != "lab":
         return
     if identity is None:
@@ -86,8 +92,10 @@ def _lab(cluster: Cluster, identity: Identity | None) -> Iterator[Mistake]:
 
 
 CHECKS = (
-    Check(_provider, ("identity", "services"), whole=("services",)),
-    Check(_parties, ("identity", "relying_parties"), whole=("identity",)),
-    Check(_sign_in, ("sign_in", "identity", "credentials"), whole=("sign_in", "identity", "credentials")),
-    Check(_lab, ("cluster", "identity"), whole=("identity",)),
+    Check(_check_provider, ("identity", "services"), whole=("services",)),
+    Check(_check_relying_parties, ("identity", "relying_parties"), whole=("identity",)),
+    Check(
+        _check_sign_in, ("sign_in", "identity", "credentials"), whole=("sign_in", "identity", "credentials")
+    ),
+    Check(_check_lab_provider, ("cluster", "identity"), whole=("identity",)),
 )

@@ -10,7 +10,7 @@ from clusterspec.inventory.cluster import Cluster, Node, Pool, Routes, VantageNa
 from clusterspec.inventory.mistake import Check, Mistake
 
 
-def _addresses(
+def _check_addresses(
     cluster: Cluster, nodes: tuple[Node, ...], vips: Vips, vantages: Mapping[VantageName, VantageSpec]
 ) -> Iterator[Mistake]:
     """Check that addresses are unique, and that nodes, VIPs and the gateway are in the node network."""
@@ -38,18 +38,18 @@ def _vantage_addresses(vantages: Mapping[VantageName, VantageSpec]) -> Iterator[
                 yield f"vantages.{name}.{key}", address
 
 
-def _networks(cluster: Cluster) -> Iterator[Mistake]:
-    named = {key: getattr(cluster, key) for key in ("node_network", "pod_network", "service_network")}
-    for (first, one), (second, two) in combinations(named.items(), 2):
-        if one and two and one.overlaps(two):
+def _check_network_overlap(cluster: Cluster) -> Iterator[Mistake]:
+    networks = {key: getattr(cluster, key) for key in ("node_network", "pod_network", "service_network")}
+    for (first, first_network), (second, second_network) in combinations(networks.items(), 2):
+        if first_network and second_network and first_network.overlaps(second_network):
             yield Mistake(
                 f"cluster.{second}",
-                f'"{two}", which overlaps cluster.{first} ({one})',
+                f'"{second_network}", which overlaps cluster.{first} ({first_network})',
                 "a network that overlaps no other",
             )
 
 
-def _route(cluster: Cluster, routes: Routes) -> Iterator[Mistake]:
+def _check_route(cluster: Cluster, routes: Routes) -> Iterator[Mistake]:
     if routes.advertised and cluster.node_network and not routes.advertised.subnet_of(cluster.node_network):
         yield Mistake(
             "routes.advertised",
@@ -58,7 +58,7 @@ def _route(cluster: Cluster, routes: Routes) -> Iterator[Mistake]:
         )
 
 
-def _pools_in_route(pools: tuple[Pool, ...], routes: Routes) -> Iterator[Mistake]:
+def _check_pools_in_route(pools: tuple[Pool, ...], routes: Routes) -> Iterator[Mistake]:
     for pool in pools:
         for addresses in pool.addresses:
             if routes.advertised and not addresses.within(routes.advertised):
@@ -69,28 +69,30 @@ def _pools_in_route(pools: tuple[Pool, ...], routes: Routes) -> Iterator[Mistake
                 )
 
 
-def _pools_apart(pools: tuple[Pool, ...]) -> Iterator[Mistake]:
+def _check_pool_overlap(pools: tuple[Pool, ...]) -> Iterator[Mistake]:
     ranges = [(pool.name, addresses) for pool in pools for addresses in pool.addresses]
-    for (first, one), (second, two) in combinations(ranges, 2):
-        if one.overlaps(two):
+    for (first, first_range), (second, second_range) in combinations(ranges, 2):
+        if first_range.overlaps(second_range):
             yield Mistake(
                 f"pools[{second}].addresses",
-                f'"{two}", which overlaps "{one}" of pools[{first}]',
+                f'"{second_range}", which overlaps "{first_range}" of pools[{first}]',
                 "addresses that are in no other pool",
             )
 
 
-def _pools_filled(pools: tuple[Pool, ...]) -> Iterator[Mistake]:
+def _check_pools_not_empty(pools: tuple[Pool, ...]) -> Iterator[Mistake]:
     for pool in pools:
         if not pool.addresses:
             yield Mistake(f"pools[{pool.name}].addresses", "an empty list", "at least one network or range")
 
 
-def _pools_and_nodes(cluster: Cluster, nodes: tuple[Node, ...], pools: tuple[Pool, ...]) -> Iterator[Mistake]:
-    taken = [(f"nodes[{node.name}].address", node.address) for node in nodes]
+def _check_nodes_outside_pools(
+    cluster: Cluster, nodes: tuple[Node, ...], pools: tuple[Pool, ...]
+) -> Iterator[Mistake]:
+    machine_addresses = [(f"nodes[{node.name}].address", node.address) for node in nodes]
     if cluster.gateway is not None:
-        taken.append(("cluster.gateway", cluster.gateway))
-    for key, address in taken:
+        machine_addresses.append(("cluster.gateway", cluster.gateway))
+    for key, address in machine_addresses:
         for pool in pools:
             if any(address in addresses for addresses in pool.addresses):
                 yield Mistake(
@@ -100,7 +102,7 @@ def _pools_and_nodes(cluster: Cluster, nodes: tuple[Node, ...], pools: tuple[Poo
                 )
 
 
-def _vips_and_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Mistake]:
+def _check_vip_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Mistake]:
     """MetalLB assigns the ingress and DNS addresses; the API VIP belongs to the control-plane nodes."""
 
     def pool_of(address: IPv4Address) -> Pool | None:
@@ -110,7 +112,9 @@ def _vips_and_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Mistake]:
         address: IPv4Address | None = getattr(vips, name)
         # Without pools, another load balancer assigns them.
         if address and pools and pool_of(address) is None:
-            yield Mistake(f"vips.{name}", f'"{address}"', f"an address of one of the pools: {_ranges(pools)}")
+            yield Mistake(
+                f"vips.{name}", f'"{address}"', f"an address of one of the pools: {_format_ranges(pools)}"
+            )
     pool = pool_of(vips.api) if vips.api else None
     if pool is not None:
         yield Mistake(
@@ -120,17 +124,17 @@ def _vips_and_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Mistake]:
         )
 
 
-def _ranges(pools: tuple[Pool, ...]) -> str:
+def _format_ranges(pools: tuple[Pool, ...]) -> str:
     return ", ".join(str(part) for pool in pools for part in pool.addresses)
 
 
 CHECKS = (
-    Check(_networks, ("cluster",)),
-    Check(_addresses, ("cluster", "nodes", "vips", "vantages")),
-    Check(_vips_and_pools, ("vips", "pools"), whole=("pools",)),
-    Check(_pools_apart, ("pools",)),
-    Check(_pools_filled, ("pools",), whole=("pools",)),
-    Check(_pools_and_nodes, ("cluster", "nodes", "pools")),
-    Check(_pools_in_route, ("pools", "routes")),
-    Check(_route, ("cluster", "routes")),
+    Check(_check_network_overlap, ("cluster",)),
+    Check(_check_addresses, ("cluster", "nodes", "vips", "vantages")),
+    Check(_check_vip_pools, ("vips", "pools"), whole=("pools",)),
+    Check(_check_pool_overlap, ("pools",)),
+    Check(_check_pools_not_empty, ("pools",), whole=("pools",)),
+    Check(_check_nodes_outside_pools, ("cluster", "nodes", "pools")),
+    Check(_check_pools_in_route, ("pools", "routes")),
+    Check(_check_route, ("cluster", "routes")),
 )

@@ -9,7 +9,7 @@ from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.observability import Logs
 
 
-def _logs(logs: Logs | None) -> Iterator[Mistake]:
+def _check_logs(logs: Logs | None) -> Iterator[Mistake]:
     if logs is None:
         return
     if logs.kind == "victorialogs" and logs.tenant and not re.fullmatch(r"[0-9]+:[0-9]+", logs.tenant):
@@ -19,4 +19,4 @@ def _logs(logs: Logs | None) -> Iterator[Mistake]:
             yield Mistake(f"logs.{key}", f'"{label}"', "a Loki label name: letters, digits and underscores")
 
 
-CHECKS = (Check(_logs, ("logs",)),)
+CHECKS = (Check(_check_logs, ("logs",)),)

@@ -11,13 +11,15 @@ from clusterspec.inventory.services import Acme, Dns, Ingress, Registry, Storage
 _SECTIONS = ("dns", "ingress", "storage", "acme", "vps")
 
 
-def _zone(cluster: Cluster, dns: Dns | None) -> Iterator[Mistake]:
+def _check_zone(cluster: Cluster, dns: Dns | None) -> Iterator[Mistake]:
     if dns is None:
         return
     if cluster.domain is None:
         yield Mistake("cluster.domain", "nothing", "the name of the zone, which [dns] needs")
     elif not cluster.domain.endswith(f".{dns.parent}"):
-        yield Mistake("dns.parent", f'"{dns.parent}"', f'a parent domain of cluster.domain, "{cluster.domain}"')
+        yield Mistake(
+            "dns.parent", f'"{dns.parent}"', f'a parent domain of cluster.domain, "{cluster.domain}"'
+        )
     if not dns.nameservers:
         yield Mistake("dns.nameservers", "an empty list", "at least one name that the parent delegates to")
     if len(set(dns.nameservers)) != len(dns.nameservers):
@@ -30,7 +32,7 @@ def _zone(cluster: Cluster, dns: Dns | None) -> Iterator[Mistake]:
         )
 
 
-def _own_sites(cluster: Cluster, vps: Vps | None) -> Iterator[Mistake]:
+def _check_vps_sites(cluster: Cluster, vps: Vps | None) -> Iterator[Mistake]:
     for site in vps.own_sites if vps else ():
         if cluster.domain and f".{site}".endswith(f".{cluster.domain}"):
             yield Mistake(
@@ -38,7 +40,7 @@ def _own_sites(cluster: Cluster, vps: Vps | None) -> Iterator[Mistake]:
             )
 
 
-def _registry(registry: Registry | None) -> Iterator[Mistake]:
+def _check_registry(registry: Registry | None) -> Iterator[Mistake]:
     if registry is None:
         return
     for key in ("mirrored", "unseen"):
@@ -53,14 +55,16 @@ def _registry(registry: Registry | None) -> Iterator[Mistake]:
             )
 
 
-def _environments(acme: Acme | None) -> Iterator[Mistake]:
+def _check_acme_environments(acme: Acme | None) -> Iterator[Mistake]:
     if acme is not None and acme.production.directory == acme.staging.directory:
         yield Mistake(
-            "acme.staging.directory", f'"{acme.staging.directory}"', "a URL other than acme.production.directory"
+            "acme.staging.directory",
+            f'"{acme.staging.directory}"',
+            "a URL other than acme.production.directory",
         )
 
 
-def _lab(
+def _check_lab_sections(
     cluster: Cluster,
     dns: Dns | None,
     ingress: Ingress | None,
@@ -87,9 +91,9 @@ def _lab(
 
 
 CHECKS = (
-    Check(_zone, ("cluster", "dns")),
-    Check(_environments, ("acme",)),
-    Check(_registry, ("registry",), whole=("registry",)),
-    Check(_own_sites, ("cluster", "vps")),
-    Check(_lab, ("cluster", *_SECTIONS)),
+    Check(_check_zone, ("cluster", "dns")),
+    Check(_check_acme_environments, ("acme",)),
+    Check(_check_registry, ("registry",), whole=("registry",)),
+    Check(_check_vps_sites, ("cluster", "vps")),
+    Check(_check_lab_sections, ("cluster", *_SECTIONS)),
 )

@@ -10,7 +10,7 @@ from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.rebuild import Rebuild, RebuildLayer
 
 
-def _rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Mistake]:
+def _check_rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Mistake]:
     if rebuild is None:
         return
     if cluster.provider == "lab":
@@ -22,34 +22,36 @@ def _rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Mistake]:
     if rebuild.destroy is not None:
         # These safeguards cannot be enforced for a custom command, so accepting them would mislead the user.
         for key in (key for key in ("layers", "protected", "machines") if getattr(rebuild, key)):
-            yield Mistake(f"rebuild.{key}", "a value", "nothing: `destroy` has no Terraform plan to check it against")
+            yield Mistake(
+                f"rebuild.{key}", "a value", "nothing: `destroy` has no Terraform plan to check it against"
+            )
     elif not rebuild.layers:
         yield Mistake("rebuild", "neither `layers` nor `destroy`", "one of them")
     else:
-        yield from _layers(rebuild)
+        yield from _check_layers(rebuild)
 
 
-def _layers(rebuild: Rebuild) -> Iterator[Mistake]:
+def _check_layers(rebuild: Rebuild) -> Iterator[Mistake]:
     for key in (key for key in ("states", "outside") if getattr(rebuild, key) is not None):
         yield Mistake(f"rebuild.{key}", "a value", "nothing: it belongs to `destroy`")
-    for lifecycle, found in (("persistent", rebuild.persistent), ("ephemeral", rebuild.ephemeral)):
-        if not found:
+    for lifecycle, layers in (("persistent", rebuild.persistent), ("ephemeral", rebuild.ephemeral)):
+        if not layers:
             yield Mistake("rebuild.layers", f"no {lifecycle} layer", "at least one")
-    for name, number in Counter(layer.name for layer in rebuild.layers).items():
-        if number > 1:
-            yield Mistake("rebuild.layers", f'"{name}" {number} times', "a unique name for each layer")
+    for name, count in Counter(layer.name for layer in rebuild.layers).items():
+        if count > 1:
+            yield Mistake("rebuild.layers", f'"{name}" {count} times', "a unique name for each layer")
     for layer in rebuild.layers:
-        yield from _layer(layer)
+        yield from _check_layer(layer)
 
 
-def _commands(rebuild: Rebuild | None) -> Iterator[Mistake]:
+def _check_commands(rebuild: Rebuild | None) -> Iterator[Mistake]:
     if rebuild is None:
         return
     commands = {
         "procedure": rebuild.procedure,
         **({} if rebuild.destroy is None else {"destroy": rebuild.destroy}),
         **{f"residue.{name}": command for name, command in rebuild.residue.items()},
-        **{f"sentinels.{name}.read": each.read for name, each in rebuild.sentinels.items()},
+        **{f"sentinels.{name}.read": sentinel.read for name, sentinel in rebuild.sentinels.items()},
     }
     for key in (key for key, command in commands.items() if not command):
         yield Mistake(f"rebuild.{key}", "an empty list", "a command and its arguments")
@@ -61,14 +63,17 @@ def _commands(rebuild: Rebuild | None) -> Iterator[Mistake]:
             yield Mistake(f"rebuild.sentinels.{name}.plant", "a command without the placeholder", allowed)
 
 
-def _layer(layer: RebuildLayer) -> Iterator[Mistake]:
-    place = f"rebuild.layers[{layer.name}]"
+def _check_layer(layer: RebuildLayer) -> Iterator[Mistake]:
+    key_prefix = f"rebuild.layers[{layer.name}]"
     for key in ("deletes", "most", "volatile", "forgets", "refresh"):
-        given = bool(getattr(layer, key))
-        if given and layer.lifecycle == "persistent":
-            yield Mistake(f"{place}.{key}", "a value", "nothing: a persistent layer is only read")
-        if not given and layer.lifecycle == "ephemeral" and key in {"deletes", "most"}:
-            yield Mistake(f"{place}.{key}", "nothing", "a limit, which an ephemeral layer needs")
+        is_set = bool(getattr(layer, key))
+        if is_set and layer.lifecycle == "persistent":
+            yield Mistake(f"{key_prefix}.{key}", "a value", "nothing: a persistent layer is only read")
+        if not is_set and layer.lifecycle == "ephemeral" and key in {"deletes", "most"}:
+            yield Mistake(f"{key_prefix}.{key}", "nothing", "a limit, which an ephemeral layer needs")
 
 
-CHECKS = (Check(_rebuild, ("cluster", "rebuild"), whole=("rebuild",)), Check(_commands, ("rebuild",)))
+CHECKS = (
+    Check(_check_rebuild, ("cluster", "rebuild"), whole=("rebuild",)),
+    Check(_check_commands, ("rebuild",)),
+)

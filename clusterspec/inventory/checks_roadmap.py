@@ -9,15 +9,15 @@ from clusterspec.inventory.cluster import Cluster
 from clusterspec.inventory.mistake import Check, Mistake
 
 
-def _readable(cluster: Cluster) -> Iterator[Mistake]:
+def _check_roadmap_file(cluster: Cluster) -> Iterator[Mistake]:
     if cluster.roadmap is None or cluster.roadmap == roadmap.SHIPPED:
         return
     try:
         roadmap.read(cluster.roadmap)
     except roadmap.Invalid as error:
-        for key, found, allowed in error.mistakes:
-            place = f"{key} of {cluster.roadmap}" if key else cluster.roadmap
-            yield Mistake("cluster.roadmap", f"{found} in {place}", allowed)
+        for key, actual, allowed in error.mistakes:
+            location = f"{key} of {cluster.roadmap}" if key else cluster.roadmap
+            yield Mistake("cluster.roadmap", f"{actual} in {location}", allowed)
 
 
-CHECKS = (Check(_readable, ("cluster",)),)
+CHECKS = (Check(_check_roadmap_file, ("cluster",)),)

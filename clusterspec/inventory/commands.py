@@ -13,7 +13,7 @@ HIDDEN = "…"
 _PLAIN = re.compile(r"[\w./+-]+")
 _OPTION = re.compile(r"--[a-z][a-z-]*|-[A-Za-z]|-(?:auto-approve|chdir|destroy|input|target|var|var-file)")
 _TAKES_NO_SECRET = frozenset({"--", "-auto-approve", "--yes", "-y", "--force", "--command"})
-_KNOWN = frozenset(
+_SAFE_WORDS = frozenset(
     "all apply apps bootstrap build cluster create delete deploy destroy develop down exec false init install k3s "  # noqa: SIM905
     "kubernetes nodes nuke reset run talos teardown terraform tofu true uninstall up".split()
 )
@@ -24,15 +24,17 @@ def shown(command: Sequence[str], root: Path) -> str:
     if not command:
         return ""
     words = [command[0] if _PLAIN.fullmatch(command[0]) else HIDDEN]
-    for before, word in pairwise(command):
+    for previous_word, word in pairwise(command):
         name, equals, value = word.partition("=")
-        is_value = bool(_OPTION.fullmatch(before)) and before not in _TAKES_NO_SECRET
+        is_value = bool(_OPTION.fullmatch(previous_word)) and previous_word not in _TAKES_NO_SECRET
         if word == "--" or _is_file(word, root):
             words.append(shlex.quote(word))
         elif _OPTION.fullmatch(name):
             words.append(name + equals + (value if not equals or _is_file(value, root) else HIDDEN))
         else:
-            words.append(word if not is_value and _KNOWN.issuperset(re.split(r"[:_-]", word)) else HIDDEN)
+            words.append(
+                word if not is_value and _SAFE_WORDS.issuperset(re.split(r"[:_-]", word)) else HIDDEN
+            )
     return " ".join(words)
 
 

@@ -12,7 +12,7 @@ _SECRET = re.compile(r"pass(word|wd|phrase)|token|secret|private_?key|api_?key",
 _PRIVATE_SECTION = "credentials"
 HAS_NO = "the inventory has no "
 """The prefix of every message about an omitted section or key."""
-_LONGEST = 60
+_MAX_VALUE_LENGTH = 60
 _HUGE = 10**18
 """Larger numbers are not printed, because Python cannot format integers of more than 4300 digits."""
 
@@ -27,8 +27,8 @@ class InventoryError:
     allowed: str
 
     def __str__(self) -> str:
-        place = f"{self.file}: {self.key}" if self.key else self.file
-        return f"{place}: found {self.found}; allowed: {self.allowed}"
+        location = f"{self.file}: {self.key}" if self.key else self.file
+        return f"{location}: found {self.found}; allowed: {self.allowed}"
 
 
 class InventoryErrors(Problem):
@@ -36,9 +36,9 @@ class InventoryErrors(Problem):
 
     def __init__(self, errors: Iterable[InventoryError]) -> None:
         self.errors = tuple(errors)
-        number = len(self.errors)
+        count = len(self.errors)
         super().__init__(
-            f"the inventory has {number} error{'s' if number != 1 else ''}",
+            f"the inventory has {count} error{'s' if count != 1 else ''}",
             "correct the listed keys; inventories/README.md explains every key",
         )
 
@@ -61,20 +61,20 @@ def looks_secret(key: str) -> bool:
 def shown(key: str, raw: object) -> str:
     """Format a value for an error: truncated, or reduced to its type if it may be a secret."""
     if looks_secret(key) or key.partition(".")[0] == _PRIVATE_SECTION:
-        return f"{_type(raw)} (not shown)"
+        return f"{_describe_type(raw)} (not shown)"
     if isinstance(raw, str) and "@" in raw:
         return "a string with an @ (not shown)"  # as in user:password@host
     if isinstance(raw, str):
-        clipped = raw if len(raw) <= _LONGEST else raw[:_LONGEST] + "…"
+        clipped = raw if len(raw) <= _MAX_VALUE_LENGTH else raw[:_MAX_VALUE_LENGTH] + "…"
         return f'"{clipped}"' if raw else "an empty string"
     if isinstance(raw, bool):
         return str(raw).lower()
     if isinstance(raw, int | float):
         return "a huge number" if abs(raw) >= _HUGE else str(raw)
-    return _type(raw)
+    return _describe_type(raw)
 
 
-def _type(raw: object) -> str:
+def _describe_type(raw: object) -> str:
     return next((name for kind, name in _TYPES if isinstance(raw, kind)), "a date or time")
 
 

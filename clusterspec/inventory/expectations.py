@@ -11,12 +11,12 @@ KEYS = ("optional_nodes", "idle_workloads", "operators", "disabled_rules", "prom
 
 def expectations_of(cluster: Cluster) -> Expectations:
     """Convert the `[cluster]` table to the expectations of a snapshot."""
-    longest_first = sorted(cluster.promised_backups, key=lambda promise: -promise.max_age)
+    longest_first = sorted(cluster.promised_backups, key=lambda backup: -backup.max_age)
     return Expectations(
         optional_nodes=cluster.optional_nodes,
         idle_workloads=cluster.idle_workloads,
         operator_files=cluster.operators,
         disabled=frozenset(cluster.disabled_rules),
-        promised_backups={promise.data: promise.max_age for promise in longest_first},
+        promised_backups={backup.data: backup.max_age for backup in longest_first},
         failure_domains=cluster.failure_domains,
     )

@@ -38,10 +38,10 @@ def keys(table: type[Any]) -> dict[str, Key]:
     """The keys of a table, in the order of the reference."""
     hints = get_type_hints(table, include_extras=True)
     return {
-        each.name: Key(
-            hints[each.name], each.default if each.default_factory is REQUIRED else each.default_factory()
+        field.name: Key(
+            hints[field.name], field.default if field.default_factory is REQUIRED else field.default_factory()
         )
-        for each in dataclasses.fields(table)
+        for field in dataclasses.fields(table)
     }
 
 
@@ -85,11 +85,11 @@ def names_at(place: Place) -> list[str]:
 
 def item(place: Place) -> Place:
     """Return the path of the nearest enclosing list item, named table or section."""
-    ends = [number for number in range(1, len(place) + 1) if _collects(place[: number - 1])]
+    ends = [number for number in range(1, len(place) + 1) if _is_collection(place[: number - 1])]
     return place[: max(ends, default=1)]
 
 
-def _collects(place: Place) -> bool:
+def _is_collection(place: Place) -> bool:
     hint = hint_at(place)
     return is_list(hint) or is_named(hint)
 
@@ -97,8 +97,10 @@ def _collects(place: Place) -> bool:
 def describe(hint: Any) -> str:
     """The allowed values of a type, as the end of the sentence "allowed: …"."""
     if get_origin(hint) is Annotated:
-        said = [each.description for each in get_args(hint) if isinstance(each, FieldInfo)]
-        return said[-1] or "" if said else describe(get_args(hint)[0])
+        descriptions = [
+            annotation.description for annotation in get_args(hint) if isinstance(annotation, FieldInfo)
+        ]
+        return descriptions[-1] or "" if descriptions else describe(get_args(hint)[0])
     kind = bare(hint)
     if kind is not hint:
         return describe(next(arm for arm in get_args(hint) if arm is not types.NoneType))

@@ -31,7 +31,7 @@ from clusterspec import durations
 from clusterspec.health.nodes import optional_nodes
 
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
-_LONGEST_NAME = 253  # RFC 1035, without the root's dot
+_MAX_DOMAIN_LENGTH = 253  # RFC 1035, without the root's dot
 _MONTH = 31 * 86400
 _DECADE = 3653 * 86400
 
@@ -59,46 +59,46 @@ class AddressRange:
         return self.first in network and self.last in network
 
 
-def _wrong(*, found: str = "", allowed: str = "") -> PydanticCustomError:
+def _make_error(*, found: str = "", allowed: str = "") -> PydanticCustomError:
     """Build a validation error with a custom description of the actual or the allowed value."""
     return PydanticCustomError("wrong", "not allowed", {"found": found, "allowed": allowed})
 
 
-def _text(raw: object) -> str:
+def _require_text(raw: object) -> str:
     if not isinstance(raw, str) or not raw.strip():
         raise ValueError
     return raw
 
 
-def _day(raw: object) -> date:
+def _parse_date(raw: object) -> date:
     """Parse a date. Reject numbers, which pydantic would read as Unix timestamps."""
-    return raw if isinstance(raw, date) else date.fromisoformat(_text(raw))
+    return raw if isinstance(raw, date) else date.fromisoformat(_require_text(raw))
 
 
-def _network(raw: object) -> IPv4Network:
-    text = _text(raw)
+def _parse_network(raw: object) -> IPv4Network:
+    text = _require_text(raw)
     if "/" not in text:
         raise ValueError
     network = IPv4Network(text, strict=False)
     if text != str(network):
-        raise _wrong(allowed=f'the network itself, without host bits: "{network}"')
+        raise _make_error(allowed=f'the network itself, without host bits: "{network}"')
     return network
 
 
-def _range(raw: object) -> AddressRange:
-    first, dash, last = _text(raw).partition("-")
+def _parse_range(raw: object) -> AddressRange:
+    first, dash, last = _require_text(raw).partition("-")
     if not dash and "/" not in first:
-        raise _wrong(allowed=f'a network or a range; for this one address: "{IPv4Address(first)}/32"')
+        raise _make_error(allowed=f'a network or a range; for this one address: "{IPv4Address(first)}/32"')
     if not dash:
-        network = _network(raw)
+        network = _parse_network(raw)
         return AddressRange(network[0], network[-1], str(network))
-    ends = AddressRange(IPv4Address(first.strip()), IPv4Address(last.strip()), _text(raw))
-    if ends.first > ends.last:
-        raise _wrong(allowed=f'the lower address first: "{ends.last}-{ends.first}"')
-    return ends
+    address_range = AddressRange(IPv4Address(first.strip()), IPv4Address(last.strip()), _require_text(raw))
+    if address_range.first > address_range.last:
+        raise _make_error(allowed=f'the lower address first: "{address_range.last}-{address_range.first}"')
+    return address_range
 
 
-def _url(text: str, schemes: tuple[str, ...] = ("https",)) -> str:
+def _validate_url(text: str, schemes: tuple[str, ...] = ("https",)) -> str:
     parts = urlsplit(text)
     # `user@` in a URL usually precedes a password.
     if parts.scheme not in schemes or not parts.hostname or parts.port == 0 or "@" in parts.netloc:
@@ -106,40 +106,40 @@ def _url(text: str, schemes: tuple[str, ...] = ("https",)) -> str:
     return text.replace(parts.netloc, parts.netloc.lower(), 1)
 
 
-def _uuid(text: str) -> str:
+def _validate_uuid(text: str) -> str:
     parsed = str(uuid.UUID(text))
     if parsed != text:
-        raise _wrong(allowed=f'the canonical form: "{parsed}"')
+        raise _make_error(allowed=f'the canonical form: "{parsed}"')
     return text
 
 
-def _seconds(raw: object) -> float:
+def _parse_seconds(raw: object) -> float:
     """Parse a Go-style duration to seconds. Also accept days and weeks, as Prometheus does."""
-    if (seconds := durations.parse(_text(raw).strip())) is None:
+    if (seconds := durations.parse(_require_text(raw).strip())) is None:
         raise ValueError
     return seconds
 
 
-def _duration(raw: object) -> float:
-    if (seconds := _seconds(raw)) > _MONTH:
-        raise _wrong(allowed='at most a month, "744h"')
+def _parse_duration(raw: object) -> float:
+    if (seconds := _parse_seconds(raw)) > _MONTH:
+        raise _make_error(allowed='at most a month, "744h"')
     return seconds
 
 
-def _age(raw: object) -> float:
-    if (seconds := _seconds(raw)) > _DECADE:
-        raise _wrong(allowed='at most ten years, "3653d"')
+def _parse_long_duration(raw: object) -> float:
+    if (seconds := _parse_seconds(raw)) > _DECADE:
+        raise _make_error(allowed='at most ten years, "3653d"')
     return seconds
 
 
-def _relative(name: str) -> str:
+def _normalize_domain(name: str) -> str:
     """Lowercase a DNS name and remove its trailing dot."""
-    if len(name := name.removesuffix(".")) > _LONGEST_NAME:
+    if len(name := name.removesuffix(".")) > _MAX_DOMAIN_LENGTH:
         raise ValueError
     return name.lower()
 
 
-def _above_zero(seconds: float) -> float:
+def _require_positive(seconds: float) -> float:
     if not seconds:
         raise ValueError
     return seconds
@@ -161,36 +161,38 @@ class Origin:
     destroyed: bool = False
 
 
-def _placed(path: Path, info: ValidationInfo, fits: Callable[[Path], bool], what: str) -> Path:
+def _resolve_path(
+    path: Path, info: ValidationInfo, is_valid: Callable[[Path], bool], expected_kind: str
+) -> Path:
     try:
         path = cast("Origin", info.context).folder / path.expanduser()
-        if fits(path):
+        if is_valid(path):
             return path
         with suppress(FileNotFoundError, NotADirectoryError):
             path.stat()  # since Python 3.14, is_file and is_dir hide why a path is unusable
-        found = f'"{path}", which is not a {what}'
+        description = f'"{path}", which is not a {expected_kind}'
     except (OSError, RuntimeError, ValueError) as error:  # too long, unknown ~user, or NUL byte
-        found = f"a path that cannot be used ({getattr(error, 'strerror', None) or error})"
-    raise _wrong(found=found)
+        description = f"a path that cannot be used ({getattr(error, 'strerror', None) or error})"
+    raise _make_error(found=description)
 
 
-def _file(path: Path, info: ValidationInfo) -> Path:
+def _resolve_file(path: Path, info: ValidationInfo) -> Path:
     def fits(path: Path) -> bool:
         return cast("Origin", info.context).destroyed or (path.is_file() and os.access(path, os.R_OK))
 
-    return _placed(path, info, fits, "readable file")
+    return _resolve_path(path, info, fits, "readable file")
 
 
-def _roadmap(raw: object, info: ValidationInfo) -> str | Path:
-    text = _text(raw)
-    return text if text == "platform" else _file(Path(text), info)
+def _resolve_roadmap(raw: object, info: ValidationInfo) -> str | Path:
+    text = _require_text(raw)
+    return text if text == "platform" else _resolve_file(Path(text), info)
 
 
-def _folder(path: Path, info: ValidationInfo) -> Path:
-    return _placed(path, info, Path.is_dir, "folder")
+def _resolve_folder(path: Path, info: ValidationInfo) -> Path:
+    return _resolve_path(path, info, Path.is_dir, "folder")
 
 
-def _command(words: tuple[str, ...], info: ValidationInfo) -> tuple[str, ...]:
+def _resolve_command(words: tuple[str, ...], info: ValidationInfo) -> tuple[str, ...]:
     """Make path arguments absolute, because the command runs without a shell and in any directory."""
     if not words:
         raise ValueError
@@ -201,33 +203,33 @@ def _command(words: tuple[str, ...], info: ValidationInfo) -> tuple[str, ...]:
     )
 
 
-_SECONDS = PlainValidator(_duration, json_schema_input_type=str)
-_WRITTEN = PlainSerializer(_emit_duration)
+_DURATION_VALIDATOR = PlainValidator(_parse_duration, json_schema_input_type=str)
+_DURATION_SERIALIZER = PlainSerializer(_emit_duration)
 _PATH = "a path, relative to the inventory's folder, of a"
 
 Text = Annotated[str, Field(strict=True, pattern=r"\S", description="a string that is not empty")]
 Flag = Annotated[bool, Field(strict=True, description="true or false")]
 Count = Annotated[int, Field(strict=True, ge=1, le=1000, description="a whole number from 1 to 1000")]
 Port = Annotated[int, Field(strict=True, ge=1, le=65535, description="a port, from 1 to 65535")]
-_LABELS = "a lower-case name of letters, digits and hyphens"
-Label = Annotated[str, Field(strict=True, pattern=f"^{_LABEL}$", description=_LABELS)]
-_NAME = 'a DNS name, for example "git.example.org"'
+_LABEL_HELP = "a lower-case name of letters, digits and hyphens"
+Label = Annotated[str, Field(strict=True, pattern=f"^{_LABEL}$", description=_LABEL_HELP)]
+_DOMAIN_HELP = 'a DNS name, for example "git.example.org"'
 _ANY_CASE = _LABEL.replace("a-z", "A-Za-z")
-_NAMES = rf"^{_ANY_CASE}(\.{_ANY_CASE})*\.?$"
+_DOMAIN_PATTERN = rf"^{_ANY_CASE}(\.{_ANY_CASE})*\.?$"
 Domain = Annotated[
     str,
-    Field(strict=True, pattern=_NAMES, max_length=_LONGEST_NAME + 1, description=_NAME),
-    AfterValidator(_relative),
+    Field(strict=True, pattern=_DOMAIN_PATTERN, max_length=_MAX_DOMAIN_LENGTH + 1, description=_DOMAIN_HELP),
+    AfterValidator(_normalize_domain),
 ]
 _USER = 'the name of a user, for example "first.last"'
 User = Annotated[str, Field(strict=True, pattern=r"^[A-Za-z0-9_][A-Za-z0-9._-]*$", description=_USER)]
-_PAIR = 'a namespace and a name in it, for example "kube-system/etcd-snapshot"'
-Namespaced = Annotated[str, Field(strict=True, pattern=f"^{_LABEL}/{_LABEL}$", description=_PAIR)]
-_PLACE = 'a path that begins with "/", without a query'
-UrlPath = Annotated[str, Field(strict=True, pattern=r"^/[^\s?#]*$", description=_PLACE)]
+_NAMESPACED_HELP = 'a namespace and a name in it, for example "kube-system/etcd-snapshot"'
+Namespaced = Annotated[str, Field(strict=True, pattern=f"^{_LABEL}/{_LABEL}$", description=_NAMESPACED_HELP)]
+_URL_PATH_HELP = 'a path that begins with "/", without a query'
+UrlPath = Annotated[str, Field(strict=True, pattern=r"^/[^\s?#]*$", description=_URL_PATH_HELP)]
 _VERSION = r"^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$"
-_RELEASE = 'a Kubernetes version, for example "v1.36.3"'
-Version = Annotated[str, Field(strict=True, pattern=_VERSION, description=_RELEASE)]
+_VERSION_HELP = 'a Kubernetes version, for example "v1.36.3"'
+Version = Annotated[str, Field(strict=True, pattern=_VERSION, description=_VERSION_HELP)]
 _OBJECT = 'a kind and a name, for example "Deployment shop/wiki" or "Node worker-1"'
 ObjectName = Annotated[str, Field(strict=True, pattern=r"^\S+ +\S", description=_OBJECT)]
 Word = Annotated[
@@ -235,59 +237,73 @@ Word = Annotated[
 ]
 _NODES = 'a name such as "laptop-*", "label:KEY", "label:KEY=VALUE", "taint:KEY" or "taint:KEY=VALUE"'
 NodeSelector = Annotated[str, Field(strict=True, description=_NODES), AfterValidator(optional_nodes.validate)]
-Day = Annotated[date, BeforeValidator(_day), Field(description="a date, for example 2030-06-30")]
+Day = Annotated[date, BeforeValidator(_parse_date), Field(description="a date, for example 2030-06-30")]
 Address = Annotated[
-    IPv4Address, BeforeValidator(_text), Field(description='an IPv4 address, for example "10.0.1.1"')
+    IPv4Address, BeforeValidator(_require_text), Field(description='an IPv4 address, for example "10.0.1.1"')
 ]
 Network = Annotated[
-    IPv4Network, BeforeValidator(_network), Field(description='an IPv4 network, for example "10.0.0.0/16"')
+    IPv4Network,
+    BeforeValidator(_parse_network),
+    Field(description='an IPv4 network, for example "10.0.0.0/16"'),
 ]
 Range = Annotated[
     AddressRange,
-    PlainValidator(_range, json_schema_input_type=str),
+    PlainValidator(_parse_range, json_schema_input_type=str),
     PlainSerializer(str),
     Field(description='an IPv4 network or range: "10.0.3.2/32" or "10.0.3.4-10.0.3.20"'),
 ]
 _ABOVE_ZERO = 'a duration above zero, such as "500ms", "30s", "2m" or "1h"'
-Duration = Annotated[float, _SECONDS, AfterValidator(_above_zero), _WRITTEN, Field(description=_ABOVE_ZERO)]
-_LONG = 'a duration above zero, such as "26h", "7d" or "2w"'
+Duration = Annotated[
+    float,
+    _DURATION_VALIDATOR,
+    AfterValidator(_require_positive),
+    _DURATION_SERIALIZER,
+    Field(description=_ABOVE_ZERO),
+]
+_LONG_DURATION_HELP = 'a duration above zero, such as "26h", "7d" or "2w"'
 LongDuration = Annotated[
     float,
-    PlainValidator(_age, json_schema_input_type=str),
-    AfterValidator(_above_zero),
-    _WRITTEN,
-    Field(description=_LONG),
+    PlainValidator(_parse_long_duration, json_schema_input_type=str),
+    AfterValidator(_require_positive),
+    _DURATION_SERIALIZER,
+    Field(description=_LONG_DURATION_HELP),
 ]
 DurationOrNone = Annotated[
-    float, _SECONDS, _WRITTEN, Field(description='a duration such as "0s", "500ms" or "30s"')
+    float,
+    _DURATION_VALIDATOR,
+    _DURATION_SERIALIZER,
+    Field(description='a duration such as "0s", "500ms" or "30s"'),
 ]
 Url = Annotated[
-    Text, AfterValidator(_url), Field(description='an "https://" URL without a user name')
+    Text, AfterValidator(_validate_url), Field(description='an "https://" URL without a user name')
 ]
 WebUrl = Annotated[
     Text,
-    AfterValidator(lambda text: _url(text, ("http", "https"))),
+    AfterValidator(lambda text: _validate_url(text, ("http", "https"))),
     Field(description='an "http://" or "https://" URL without a user name'),
 ]
 _UUID = "a UUID, as `kubectl get namespace kube-system` shows it"
-Uuid = Annotated[Text, AfterValidator(_uuid), Field(description=_UUID)]
+Uuid = Annotated[Text, AfterValidator(_validate_uuid), Field(description=_UUID)]
 File = Annotated[
     Path,
-    BeforeValidator(_text),
-    AfterValidator(_file),
+    BeforeValidator(_require_text),
+    AfterValidator(_resolve_file),
     Field(description=f"{_PATH} file that can be read"),
 ]
 Roadmap = Annotated[
     str | Path,
-    PlainValidator(_roadmap, json_schema_input_type=str),
+    PlainValidator(_resolve_roadmap, json_schema_input_type=str),
     PlainSerializer(str, when_used="json"),
     Field(description=f'"platform", or {_PATH} roadmap'),
 ]
 Command = Annotated[
     tuple[Text, ...],
-    AfterValidator(_command),
+    AfterValidator(_resolve_command),
     Field(description='a program and its arguments; "./…" and "../…" start at the inventory\'s folder'),
 ]
 Folder = Annotated[
-    Path, BeforeValidator(_text), AfterValidator(_folder), Field(description=f"{_PATH} folder")
+    Path,
+    BeforeValidator(_require_text),
+    AfterValidator(_resolve_folder),
+    Field(description=f"{_PATH} folder"),
 ]

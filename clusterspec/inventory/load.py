@@ -24,20 +24,20 @@ from clusterspec.text import clean, listed
 
 FORMAT = Format("inventory")
 _ALLOWED = "an inventory: a TOML file in UTF-8"
-_OF_A_CHECK = {"accepted": "accepted", **{key: f"cluster.{key}" for key in expectations.KEYS}}
+_CHECK_KEYS = {"accepted": "accepted", **{key: f"cluster.{key}" for key in expectations.KEYS}}
 """The keys that `clusterspec check` reads, with their full paths."""
-_EXPECTED = (
+_EXPECTED_IS_IGNORED = (
     "[expected] is ignored, since pins name each scenario: delete it, and run `clusterspec report pin`"
 )
 
 
 @functools.cache
-def _tell(note: str) -> None:
+def _print_note(note: str) -> None:
     """Print a note once, however often the file is read."""
     sys.stderr.write(f"note: {clean(note)}\n")
 
 
-def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] = _tell) -> Inventory:
+def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] = _print_note) -> Inventory:
     """Read one inventory. Relative paths in it start at its own folder.
 
     destroyed: a rebuild may have removed files that it names, such as the kubeconfig.
@@ -47,28 +47,28 @@ def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] =
         InventoryErrors: all errors at once, in the order of the sections in ``inventories/README.md``.
 
     """
-    document = _toml(path)
+    document = _read_toml(path)
     if spellings.EXPECTED in document:
-        note(f"{path}: {_EXPECTED}")
-    _name_extra(document, path, note)
+        note(f"{path}: {_EXPECTED_IS_IGNORED}")
+    _warn_about_extra(document, path, note)
     return checked(document, path, destroyed=destroyed)
 
 
 def checked(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
     """Validate a parsed document as if it were stored at `path`. Raises InventoryErrors."""
     _refuse_newer(document, path)
-    fields, twice = spellings.as_fields(FORMAT.versioned(_with_name(document)))
+    fields, duplicates = spellings.as_fields(FORMAT.versioned(_add_default_name(document)))
     sections, mistakes = read(fields, Origin(path.absolute().parent, destroyed))
-    mistakes += [*twice, *checks.run(sections, mistakes)]
+    mistakes += [*duplicates, *checks.run(sections, mistakes)]
     if mistakes:
-        raise _errors(mistakes, document, path)
+        raise _build_errors(mistakes, document, path)
     return Inventory(**sections)
 
 
-def _with_name(document: dict[str, object]) -> dict[str, object]:
+def _add_default_name(document: dict[str, object]) -> dict[str, object]:
     """Default the cluster's name, except for a cluster that is built or destroyed under that name."""
     cluster = document.get("cluster", {})
-    is_built = "rebuild" in document or _table(document, "cluster").get("provider") == "lab"
+    is_built = "rebuild" in document or _get_table(document, "cluster").get("provider") == "lab"
     if is_built or not isinstance(cluster, dict):
         return document
     return {**document, "cluster": {"name": UNNAMED, **cluster}}
@@ -76,9 +76,9 @@ def _with_name(document: dict[str, object]) -> dict[str, object]:
 
 def describes_cluster(path: Path) -> bool:
     """Return whether a file has more than settings for checks and nightly runs. Raises InventoryErrors."""
-    document = _toml(path)
+    document = _read_toml(path)
     sections = keys(Inventory).keys() - {KEY, "cluster", "accepted", "nightly", "credentials"}
-    return bool(sections & document.keys() or _table(document, "cluster").keys() - _OF_A_CHECK.keys())
+    return bool(sections & document.keys() or _get_table(document, "cluster").keys() - _CHECK_KEYS.keys())
 
 
 def _refuse_newer(document: dict[str, object], path: Path) -> None:
@@ -89,13 +89,15 @@ def _refuse_newer(document: dict[str, object], path: Path) -> None:
         raise InventoryErrors([InventoryError(str(path), KEY, str(version), allowed)])
 
 
-def _errors(mistakes: list[Mistake], document: dict[str, object], path: Path) -> InventoryErrors:
+def _build_errors(mistakes: list[Mistake], document: dict[str, object], path: Path) -> InventoryErrors:
     order = list(keys(Inventory))
-    mistakes = sorted(mistakes, key=lambda each: order.index(each.section) if each.section in order else -1)
+    mistakes = sorted(
+        mistakes, key=lambda mistake: order.index(mistake.section) if mistake.section in order else -1
+    )
     if len(mistakes) > MOST:
         mistakes[MOST:] = [Mistake("", f"more than these {MOST} errors", "an inventory")]
     return InventoryErrors(
-        InventoryError(str(path), *spellings.as_written(each, document)) for each in mistakes
+        InventoryError(str(path), *spellings.as_written(mistake, document)) for mistake in mistakes
     )
 
 
@@ -104,68 +106,72 @@ def accepted(path: Path) -> tuple[Accepted, ...]:
     return for_check(path).accepted
 
 
-def for_check(path: Path, *, note: Callable[[str], object] = _tell) -> Inventory:
+def for_check(path: Path, *, note: Callable[[str], object] = _print_note) -> Inventory:
     """Return an inventory with only what `clusterspec check` takes from a file. Raises InventoryErrors.
 
     A misspelt or misplaced key is an error anywhere, since it may be one of these. Other values are not validated:
     the files and credentials of a run need not exist. note: as for `load`.
     """
-    document = _toml(path)
+    document = _read_toml(path)
     _refuse_newer(document, path)
-    stated = _table(document, "cluster")
-    found = slips(spellings.as_fields(document)[0], Origin(path.absolute().parent, destroyed=True))
+    cluster_table = _get_table(document, "cluster")
+    mistakes = slips(spellings.as_fields(document)[0], Origin(path.absolute().parent, destroyed=True))
     # These tables accept a string under any name.
-    found += [
+    mistakes += [
         Mistake(f"{table}.ca_file", f'{UNKNOWN_KEY} (did you mean "cluster.ca_file"?)', "a timeout")
         for table in (spellings.TIMEOUTS, spellings.FIELD)
-        if "ca_file" in _table(document, table)
+        if "ca_file" in _get_table(document, table)
     ]
     # A partial inventory may be shared with another program, such as Ansible's inventory.toml.
-    foreign = [each for each in found if "name" not in stated and _resembles_nothing(each, document)]
-    if wrong := [each for each in found if each not in foreign or len(found) > MOST]:
-        raise _errors(wrong, document, path)
+    foreign = [
+        mistake
+        for mistake in mistakes
+        if "name" not in cluster_table and _is_foreign_section(mistake, document)
+    ]
+    if fatal_mistakes := [mistake for mistake in mistakes if mistake not in foreign or len(mistakes) > MOST]:
+        raise _build_errors(fatal_mistakes, document, path)
     if foreign:
-        note(f"{path}: ignoring unknown keys: {listed([each.key for each in foreign])}")
-    _name_extra(document, path, note)
-    keys_of_check = {key: stated[key] for key in expectations.KEYS if key in stated}
-    return checked({"cluster": keys_of_check, "accepted": document.get("accepted", [])}, path)
+        note(f"{path}: ignoring unknown keys: {listed([mistake.key for mistake in foreign])}")
+    _warn_about_extra(document, path, note)
+    check_settings = {key: cluster_table[key] for key in expectations.KEYS if key in cluster_table}
+    return checked({"cluster": check_settings, "accepted": document.get("accepted", [])}, path)
 
 
-def _resembles_nothing(mistake: Mistake, document: dict[str, object]) -> bool:
+def _is_foreign_section(mistake: Mistake, document: dict[str, object]) -> bool:
     """Return whether an unknown section resembles no known one and has no key that `check` reads."""
-    inner = _table(document, mistake.key).keys()
-    return mistake.key in document and mistake.found == UNKNOWN_KEY and inner.isdisjoint(_OF_A_CHECK)
+    section_keys = _get_table(document, mistake.key).keys()
+    return mistake.key in document and mistake.found == UNKNOWN_KEY and section_keys.isdisjoint(_CHECK_KEYS)
 
 
-def _name_extra(document: dict[str, object], path: Path, note: Callable[[str], object]) -> None:
+def _warn_about_extra(document: dict[str, object], path: Path, note: Callable[[str], object]) -> None:
     """Warn about settings that landed in `[extra]`, typically by being appended to the file."""
-    for key in filter(_OF_A_CHECK.__contains__, _table(document, "extra")):
-        note(f'{path}: only your own scenarios read extra.{key}; did you mean "{_OF_A_CHECK[key]}"?')
+    for key in filter(_CHECK_KEYS.__contains__, _get_table(document, "extra")):
+        note(f'{path}: only your own scenarios read extra.{key}; did you mean "{_CHECK_KEYS[key]}"?')
 
 
-def _table(document: dict[str, object], name: str) -> dict[str, object]:
+def _get_table(document: dict[str, object], name: str) -> dict[str, object]:
     value = document.get(name)
     return cast("dict[str, object]", value) if isinstance(value, dict) else {}
 
 
-def _toml(path: Path) -> dict[str, object]:
+def _read_toml(path: Path) -> dict[str, object]:
     allowed = _ALLOWED
     try:
         return userfiles.toml(path)
     except userfiles.Unreadable as error:
-        found = str(error)
+        description = str(error)
     except IsADirectoryError:
-        found = "a folder"
+        description = "a folder"
     except FileNotFoundError:
-        found, allowed = "no such file", _others(path)
+        description, allowed = "no such file", _suggest_files(path)
     except OSError as error:
-        found = f"a file that cannot be read ({error.strerror})"
-    raise InventoryErrors([InventoryError(str(path), "", found, allowed)])
+        description = f"a file that cannot be read ({error.strerror})"
+    raise InventoryErrors([InventoryError(str(path), "", description, allowed)])
 
 
-def _others(path: Path) -> str:
+def _suggest_files(path: Path) -> str:
     """The other inventories in the folder of a missing one, the most similar name first."""
-    names = sorted(each.name for each in path.parent.glob("*.toml")) if path.parent.is_dir() else []
-    near = difflib.get_close_matches(path.name, names, n=1)
-    rest = [*near, *(name for name in names if name not in near)]
-    return ", ".join(rest) if rest else "the path of a TOML file that exists"
+    names = sorted(file.name for file in path.parent.glob("*.toml")) if path.parent.is_dir() else []
+    closest = difflib.get_close_matches(path.name, names, n=1)
+    ordered_names = [*closest, *(name for name in names if name not in closest)]
+    return ", ".join(ordered_names) if ordered_names else "the path of a TOML file that exists"

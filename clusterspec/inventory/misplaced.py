@@ -11,40 +11,44 @@ from clusterspec.inventory.grammar import Place, bare, is_list, is_named, is_tab
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import FIELD, TIMEOUTS
 
-_LONGEST = 100
+_MAX_KEY_LENGTH = 100
 _VERY_SIMILAR = 0.8
-_MOST_HOMES = 3
+_MAX_SUGGESTIONS = 3
 """A key that occurs in more tables than this, such as `name`, is too ambiguous for a suggestion."""
-_OF_OTHER_FILES = {"operator": "it belongs in a separate file, listed in cluster.operators"}
+_OTHER_FILE_HINTS = {"operator": "it belongs in a separate file, listed in cluster.operators"}
 
 
 def near(place: Place, cutoff: float = 0.6) -> list[str]:
     """Return the most similar key of the same table, if there is one."""
     allowed = names_at(place[:-1])
-    return _similar(str(place[-1]), allowed if place[1:] else [*allowed, TIMEOUTS], cutoff)
+    return _find_closest(str(place[-1]), allowed if place[1:] else [*allowed, TIMEOUTS], cutoff)
 
 
 def elsewhere(place: Place, value: object) -> str:
     """Suggest another table for a key; return "" if none fits or a typo is more likely."""
     name = str(place[-1])
-    if name in _OF_OTHER_FILES and isinstance(value, list) and _keys_of(cast("object", value)):
-        return _OF_OTHER_FILES[name]
-    if near(place, _VERY_SIMILAR) and name not in _homes():
+    if name in _OTHER_FILE_HINTS and isinstance(value, list) and _keys_of(cast("object", value)):
+        return _OTHER_FILE_HINTS[name]
+    if near(place, _VERY_SIMILAR) and name not in _index_key_paths():
         return ""
     # In quotes, a key with dots is one key.
-    own = name.rpartition(".")[2]
-    found = [home for each in _similar(own, [*_homes()], _VERY_SIMILAR) for home in _homes()[each]]
-    if own not in _homes() and near(place):
-        found = []
-    found = found or _with_the_keys_of(cast("object", value))
-    if not 0 < len(found) <= _MOST_HOMES:
+    last_segment = name.rpartition(".")[2]
+    candidates = [
+        path
+        for similar_key in _find_closest(last_segment, [*_index_key_paths()], _VERY_SIMILAR)
+        for path in _index_key_paths()[similar_key]
+    ]
+    if last_segment not in _index_key_paths() and near(place):
+        candidates = []
+    candidates = candidates or _find_tables_by_keys(cast("object", value))
+    if not 0 < len(candidates) <= _MAX_SUGGESTIONS:
         return ""
-    written = (f'"{home}"' if "." in home else f'"{home}" at the top level' for home in found)
-    return f"did you mean {' or '.join(written)}?"
+    suggestions = (f'"{path}"' if "." in path else f'"{path}" at the top level' for path in candidates)
+    return f"did you mean {' or '.join(suggestions)}?"
 
 
-def _similar(name: str, known: Sequence[str], cutoff: float) -> list[str]:
-    return get_close_matches(name[:_LONGEST].lower().replace("-", "_"), known, n=1, cutoff=cutoff)
+def _find_closest(name: str, known: Sequence[str], cutoff: float) -> list[str]:
+    return get_close_matches(name[:_MAX_KEY_LENGTH].lower().replace("-", "_"), known, n=1, cutoff=cutoff)
 
 
 def _keys_of(value: object) -> set[str]:
@@ -53,30 +57,32 @@ def _keys_of(value: object) -> set[str]:
     return {*cast("dict[str, object]", first)} if isinstance(first, dict) else set()
 
 
-def _with_the_keys_of(value: object) -> list[str]:
+def _find_tables_by_keys(value: object) -> list[str]:
     """Return the paths of the schema tables that have exactly the same keys as `value`."""
-    written = _keys_of(value)
-    return [path for path, table in _tables(Inventory) if written and written == keys(table).keys()]
+    value_keys = _keys_of(value)
+    return [
+        path for path, table in _walk_tables(Inventory) if value_keys and value_keys == keys(table).keys()
+    ]
 
 
 @functools.cache
-def _homes() -> dict[str, list[str]]:
+def _index_key_paths() -> dict[str, list[str]]:
     """Return the paths of each key."""
-    homes: dict[str, list[str]] = {}
-    for path, table in _tables(Inventory):
+    paths: dict[str, list[str]] = {}
+    for path, table in _walk_tables(Inventory):
         for name in keys(table):
-            written = TIMEOUTS if (path, name) == ("", FIELD) else name
-            homes.setdefault(written, []).append(f"{path}.{written}".lstrip("."))
-    return homes
+            toml_name = TIMEOUTS if (path, name) == ("", FIELD) else name
+            paths.setdefault(toml_name, []).append(f"{path}.{toml_name}".lstrip("."))
+    return paths
 
 
-def _tables(hint: Any, path: str = "") -> Iterator[tuple[str, type[Any]]]:
+def _walk_tables(hint: Any, path: str = "") -> Iterator[tuple[str, type[Any]]]:
     kind = bare(hint)
     if is_table(kind):
         yield path, kind
         for name, key in keys(kind).items():
-            yield from _tables(key.hint, f"{path}.{name}".lstrip("."))
+            yield from _walk_tables(key.hint, f"{path}.{name}".lstrip("."))
     elif is_list(kind):
-        yield from _tables(get_args(kind)[0], path)
+        yield from _walk_tables(get_args(kind)[0], path)
     elif is_named(kind):
-        yield from _tables(get_args(kind)[1], f"{TIMEOUTS if path == FIELD else path}.NAME")
+        yield from _walk_tables(get_args(kind)[1], f"{TIMEOUTS if path == FIELD else path}.NAME")

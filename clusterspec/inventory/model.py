@@ -222,7 +222,7 @@ class Inventory(Table):
         if vip is None:
             raise LeftOut("vips.ingress")
         for pool in self.pools:
-            if not pool.auto_assign and any(vip in each for each in pool.addresses):
+            if not pool.auto_assign and any(vip in address_range for address_range in pool.addresses):
                 return pool
         raise LeftOut("[[pools]] with auto_assign = false for vips.ingress")
 
@@ -261,28 +261,30 @@ class Inventory(Table):
     @property
     def uploads(self) -> Mapping[str, int]:
         """The required upload size in megabytes, by host. Raises LeftOut if none is set."""
-        found = {
-            str(one.host): one.upload_megabytes
-            for one in self.services.values()
-            if one.host and one.upload_megabytes
+        sizes = {
+            str(service.host): service.upload_megabytes
+            for service in self.services.values()
+            if service.host and service.upload_megabytes
         }
-        if not found:
+        if not sizes:
             raise LeftOut("service with host and upload_megabytes in [services]")
-        return found
+        return sizes
 
     @property
     def logins(self) -> Mapping[str, Paths]:
         """The path rules of each website that requires a login, by host. Raises LeftOut if there is none."""
-        found: dict[str, dict[str, bool]] = {}
-        for name, one in self.services.items():
-            if one.host:
-                planned = found.setdefault(one.host, {})
+        rules_by_host: dict[str, dict[str, bool]] = {}
+        for name, service in self.services.items():
+            if service.host:
+                rules = rules_by_host.setdefault(service.host, {})
                 if name in {"identity", "test-app", *self.relying_parties}:
-                    planned.setdefault("/", False)
-                planned |= dict.fromkeys(one.public_paths, False) | dict.fromkeys(one.login_paths, True)
-        paths = {host: Paths({"/": True, **planned}) for host, planned in found.items()}
-        if needing := {host: one for host, one in paths.items() if any(one.planned.values())}:
-            return needing
+                    rules.setdefault("/", False)
+                rules |= dict.fromkeys(service.public_paths, False) | dict.fromkeys(service.login_paths, True)
+        paths = {host: Paths({"/": True, **rules}) for host, rules in rules_by_host.items()}
+        if protected := {
+            host: host_paths for host, host_paths in paths.items() if any(host_paths.planned.values())
+        }:
+            return protected
         raise LeftOut("website that needs a login in [services]")
 
     def host_of(self, service: str) -> str:
@@ -311,17 +313,19 @@ class Inventory(Table):
         empty = VantageSpec(kind="namespace")
         vps, internet = self.vantages.get("vps", empty), self.vantages.get("internet", empty)
         return LabAddresses(
-            gateway=_given("cluster.gateway", self.cluster.gateway),
-            workstation=_given("vantages.workstation.address", self.vantages["workstation"].address),
-            internet=_given("vantages.internet.address", internet.address),
-            vps_public=_given("vantages.vps.address", vps.address),
-            vps_tailnet=_given("vantages.vps.tailnet_address", vps.tailnet_address),
-            resolver=_given("node.resolvers", next(iter(self.node.resolvers), None)),
-            parent=_given("dns.parent_server", self.dns.parent_server if self.dns else None),
+            gateway=_require_lab_address("cluster.gateway", self.cluster.gateway),
+            workstation=_require_lab_address(
+                "vantages.workstation.address", self.vantages["workstation"].address
+            ),
+            internet=_require_lab_address("vantages.internet.address", internet.address),
+            vps_public=_require_lab_address("vantages.vps.address", vps.address),
+            vps_tailnet=_require_lab_address("vantages.vps.tailnet_address", vps.tailnet_address),
+            resolver=_require_lab_address("node.resolvers", next(iter(self.node.resolvers), None)),
+            parent=_require_lab_address("dns.parent_server", self.dns.parent_server if self.dns else None),
         )
 
 
-def _given(key: str, address: IPv4Address | None) -> IPv4Address:
+def _require_lab_address(key: str, address: IPv4Address | None) -> IPv4Address:
     if address is None:
         raise ValueError(f"this inventory does not describe a lab: {key} is missing")
     return address

@@ -57,9 +57,9 @@ CONVENTIONS = "conventions"
 PROGRAM = "program"
 """``@needs:program=tcpdump``: preflight looks for the program; the inventory lists only missing ones."""
 _COLUMN = re.compile(r"<([^<>]+)>")
-_MOST_NODES = 1000
-_LISTED = 8
-_OFF = {
+_MAX_NODES = 1000
+_MAX_LISTED = 8
+_DISABLED_REASONS = {
     "gitops.helm": "the cluster has no helm-controller (gitops.helm)",
     "gitops.webhook": "the Git server reports no push (gitops.webhook)",
     "gitops.writable": "the inventory allows no push (gitops.writable)",
@@ -79,7 +79,7 @@ _IMPLIED: Mapping[str, tuple[str, ...]] = {
 }
 """The workstation prerequisites that each need implies, so that scenarios need not repeat them."""
 _BROWSER = "browser"
-_SPOKEN = {"internet": "the public internet", "vps": "the VPS"}
+_VANTAGE_LABELS = {"internet": "the public internet", "vps": "the VPS"}
 
 Test = Callable[[Inventory], object]
 """Raises ``LeftOut`` or ``_UnmetNeed`` if the inventory does not meet a need."""
@@ -101,44 +101,55 @@ def declared(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple
 
     """
     values = row or {}
-    every = [f"{TAG}{PROGRAM}=chromium" if tag == _BROWSER else tag for tag in tags]
-    written = (tag.removeprefix(TAG) for tag in every if tag.startswith(TAG))
-    found = {_COLUMN.sub(lambda column: values.get(column[1], column[0]).lower(), each) for each in written}
-    for each in sorted(found):
-        _test(each)
-    return tuple(sorted(found, key=_rank))
+    expanded_tags = [f"{TAG}{PROGRAM}=chromium" if tag == _BROWSER else tag for tag in tags]
+    templates = (tag.removeprefix(TAG) for tag in expanded_tags if tag.startswith(TAG))
+    needs = {_COLUMN.sub(lambda column: values.get(column[1], column[0]).lower(), need) for need in templates}
+    for need in sorted(needs):
+        _build_test(need)
+    return tuple(sorted(needs, key=_rank))
 
 
 def lacking(inventory: Inventory, needs: Iterable[str]) -> str:
     """Return the reason for the first unmet need, or "" if the inventory meets them all."""
-    named = tuple(needs)
+    explicit_needs = tuple(needs)
     try:
-        _all(inventory, *named, *(implied for need in named for implied in _IMPLIED.get(need, ())))
-    except (LeftOut, _Lacks) as why:
-        return str(why)
+        _require_all(
+            inventory,
+            *explicit_needs,
+            *(implied for need in explicit_needs for implied in _IMPLIED.get(need, ())),
+        )
+    except (LeftOut, _Lacks) as reason:
+        return str(reason)
     return ""
 
 
 def unmet(inventory: Inventory, needs: Iterable[str]) -> tuple[str, ...]:
     """Return the reasons for all unmet needs, including implied ones."""
-    every = (each for need in needs for each in (need, *_IMPLIED.get(need, ())))
-    return tuple(dict.fromkeys(why for need in every if (why := lacking(inventory, [need]))))
+    all_needs = (expanded for need in needs for expanded in (need, *_IMPLIED.get(need, ())))
+    return tuple(dict.fromkeys(reason for need in all_needs if (reason := lacking(inventory, [need]))))
 
 
 def forbidden(capabilities: Collection[str], required: Iterable[str]) -> str:
     """Return a message about the first capability that the target lacks, or "" if it has them all."""
-    return next((f"this target does not allow: {one}" for one in required if one not in capabilities), "")
+    return next(
+        (
+            f"this target does not allow: {capability}"
+            for capability in required
+            if capability not in capabilities
+        ),
+        "",
+    )
 
 
 def summed_up(reasons: Iterable[str]) -> list[tuple[str, int]]:
     """Count the reasons for unsupported scenarios, merging all omitted keys into one reason."""
-    counted = Counter(reasons)
-    left_out = [each for each, _ in counted.most_common() if each.startswith(HAS_NO)]
+    counts = Counter(reasons)
+    left_out = [reason for reason, _ in counts.most_common() if reason.startswith(HAS_NO)]
     if len(left_out) > 1:
-        names = [each.removeprefix(HAS_NO).removesuffix(".") for each in left_out]
-        more = f" and {len(names) - _LISTED} more" if names[_LISTED:] else ""
-        counted[f"{HAS_NO}{', '.join(names[:_LISTED])}{more}."] = sum(map(counted.pop, left_out))
-    return counted.most_common()
+        names = [reason.removeprefix(HAS_NO).removesuffix(".") for reason in left_out]
+        more = f" and {len(names) - _MAX_LISTED} more" if names[_MAX_LISTED:] else ""
+        counts[f"{HAS_NO}{', '.join(names[:_MAX_LISTED])}{more}."] = sum(map(counts.pop, left_out))
+    return counts.most_common()
 
 
 def _rank(need: str) -> tuple[int, int, str]:
@@ -152,7 +163,7 @@ def _rank(need: str) -> tuple[int, int, str]:
 
 
 @cache
-def _test(need: str) -> Test:
+def _build_test(need: str) -> Test:
     name, equals, value = need.partition("=")
     if name in WITH_VALUE:
         kind = WITH_VALUE[name]
@@ -162,31 +173,35 @@ def _test(need: str) -> Test:
     if not equals and name in NAMED:
         return NAMED[name]
     place = tuple(need.split("."))
-    _verify(need, place)
-    return partial(_key, place)
+    _validate_key_path(need, place)
+    return partial(_require_key, place)
 
 
-def _verify(need: str, place: tuple[str, ...]) -> None:
+def _validate_key_path(need: str, place: tuple[str, ...]) -> None:
     """Raise UnknownNeed unless an inventory can have this key."""
     hint: Any = Inventory
     for depth, name in enumerate(place):
         if hint is Any:  # below [extra]
             return
-        known = names_at(place[:depth]) if is_table(hint) or is_named(hint) else []
-        free = is_named(hint) and not known and re.fullmatch(r"[\w-]+", name)
-        if not free and name not in known:
-            known += [] if depth else [*NAMED, *(f"{each}=…" for each in WITH_VALUE)]
-            near = difflib.get_close_matches(name, known, n=1)
-            meant = f"did you mean @{TAG}{'.'.join((*place[:depth], *near))}?" if near else ""
-            above = ".".join(place[:depth])
-            listed = f"{above or f'@{TAG}'} is followed by one of {', '.join(known)}" if known else ""
+        allowed_names = names_at(place[:depth]) if is_table(hint) or is_named(hint) else []
+        is_free_name = is_named(hint) and not allowed_names and re.fullmatch(r"[\w-]+", name)
+        if not is_free_name and name not in allowed_names:
+            allowed_names += [] if depth else [*NAMED, *(f"{prefix}=…" for prefix in WITH_VALUE)]
+            matches = difflib.get_close_matches(name, allowed_names, n=1)
+            suggestion = f"did you mean @{TAG}{'.'.join((*place[:depth], *matches))}?" if matches else ""
+            parent = ".".join(place[:depth])
+            choices = (
+                f"{parent or f'@{TAG}'} is followed by one of {', '.join(allowed_names)}"
+                if allowed_names
+                else ""
+            )
             raise UnknownNeed(
-                f"the tag @{TAG}{need} is not known; {meant or listed or f'{above} has no such key'}"
+                f"the tag @{TAG}{need} is not known; {suggestion or choices or f'{parent} has no such key'}"
             )
         hint = keys(bare(hint))[name].hint if is_table(hint) else get_args(bare(hint))[1]
 
 
-def _key(place: tuple[str, ...], inventory: Inventory) -> None:
+def _require_key(place: tuple[str, ...], inventory: Inventory) -> None:
     value: Any = inventory
     hint: Any = Inventory
     for depth, name in enumerate(place, 1):
@@ -198,9 +213,9 @@ def _key(place: tuple[str, ...], inventory: Inventory) -> None:
         else:
             value, hint = getattr(value, name), keys(bare(hint))[name].hint
         if value is False:
-            raise _Lacks(_OFF.get(path, f"{path} is false in the inventory"))
+            raise _Lacks(_DISABLED_REASONS.get(path, f"{path} is false in the inventory"))
         if _is_empty(value, hint) and not (is_named(hint) and place[depth:]):
-            raise LeftOut(_written(place[:depth], hint))
+            raise LeftOut(_format_key(place[:depth], hint))
 
 
 def _is_empty(value: Any, hint: Any) -> bool:
@@ -209,7 +224,7 @@ def _is_empty(value: Any, hint: Any) -> bool:
     return value in (None, (), {})
 
 
-def _written(place: tuple[str, ...], hint: Any) -> str:
+def _format_key(place: tuple[str, ...], hint: Any) -> str:
     """Format a key path in TOML notation."""
     path = ".".join(place)
     if is_table(hint) or is_named(hint):
@@ -219,77 +234,77 @@ def _written(place: tuple[str, ...], hint: Any) -> str:
     return f"{place[-1]} in [{'.'.join(place[:-1])}]" if place[2:] else path
 
 
-def _all(inventory: Inventory, *needs: str) -> None:
-    for each in needs:
-        _test(each)(inventory)
+def _require_all(inventory: Inventory, *needs: str) -> None:
+    for need in needs:
+        _build_test(need)(inventory)
 
 
-def _backups(inventory: Inventory) -> None:
+def _require_backups(inventory: Inventory) -> None:
     """Require `[backups]`, except on the reference platform, where the default CronJob names apply."""
     if inventory.backups is ASSUMED_BACKUPS and not inventory.conventions:
         raise LeftOut("[backups]")
 
 
-def _conventions(inventory: Inventory) -> None:
+def _require_conventions(inventory: Inventory) -> None:
     if not inventory.conventions:
         raise _Lacks("it is a convention of the roadmap's platform (cluster.conventions)")
 
 
-def _etcd(inventory: Inventory) -> None:
-    _all(inventory, "control-planes=1")
-    _all(inventory, "reach=etcd" if inventory.etcd_credentials else "program=talosctl")
+def _require_etcd(inventory: Inventory) -> None:
+    _require_all(inventory, "control-planes=1")
+    _require_all(inventory, "reach=etcd" if inventory.etcd_credentials else "program=talosctl")
 
 
-def _git_login(inventory: Inventory) -> None:
-    _all(inventory, "gitops", "gitops.branch")
+def _require_git_login(inventory: Inventory) -> None:
+    _require_all(inventory, "gitops", "gitops.branch")
     public = inventory.gitops is not None and (inventory.gitops.url or "").startswith("http")
     if "git-token" not in inventory.credentials and not public:
-        _all(inventory, "credentials.git-key", "credentials.git-known-hosts")
+        _require_all(inventory, "credentials.git-key", "credentials.git-known-hosts")
 
 
-def _test_account(inventory: Inventory) -> None:
+def _require_test_account(inventory: Inventory) -> None:
     """Require a test account, or identity provider credentials that can create one."""
     absent = lacking(inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"])
     if absent and lacking(inventory, ["sign_in.account"]):
         raise LeftOut(f"sign_in.account (nor {absent.removeprefix(HAS_NO)} to create a user)")
 
 
-def _redundancy(inventory: Inventory) -> None:
+def _require_redundancy(inventory: Inventory) -> None:
     """Make redundancy opt-in: many clusters deliberately keep all replicas on one node."""
     if not inventory.cluster.failure_domains:
-        _conventions(inventory)
+        _require_conventions(inventory)
 
 
-def _route_switch(inventory: Inventory) -> None:
+def _require_route_switch(inventory: Inventory) -> None:
     """Require a way to remove the VPS route: the lab's network namespace, or the Tailscale client."""
     if not inventory.capabilities.processes:
-        _all(inventory, "tailnet", "vantages.vps.tailnet_address", "routes")
+        _require_all(inventory, "tailnet", "vantages.vps.tailnet_address", "routes")
 
 
-def _talos_nodes(inventory: Inventory) -> None:
+def _require_talos_nodes(inventory: Inventory) -> None:
     if inventory.node.services != "talos":
         raise _Lacks("the nodes do not run Talos (node.services)")
 
 
-def _worker_per_replica(inventory: Inventory) -> None:
-    _all(inventory, "ingress", f"workers={inventory.ingress.replicas if inventory.ingress else 1}")
+def _require_worker_per_replica(inventory: Inventory) -> None:
+    _require_all(inventory, "ingress", f"workers={inventory.ingress.replicas if inventory.ingress else 1}")
 
 
 NAMED: Mapping[str, Test] = {
-    "backups": _backups,
-    CONVENTIONS: _conventions,
-    "etcd": _etcd,
-    "git-login": _git_login,
+    "backups": _require_backups,
+    CONVENTIONS: _require_conventions,
+    "etcd": _require_etcd,
+    "git-login": _require_git_login,
     "internet": lambda inventory: inventory.vantages.get("internet") or inventory.address_of("vps"),
     "ingress-pool": lambda inventory: inventory.ingress_pool,
     "logins": lambda inventory: inventory.logins,
-    "redundancy": _redundancy,
-    "route-switch": _route_switch,
+    "redundancy": _require_redundancy,
+    "route-switch": _require_route_switch,
     "shared-pool": lambda inventory: inventory.auto_assigned,
-    "talos-nodes": _talos_nodes,
-    "test-account": _test_account,
+    "talos-nodes": _require_talos_nodes,
+    "test-account": _require_test_account,
     "uploads": lambda inventory: inventory.uploads,
-    "worker-per-ingress-replica": _worker_per_replica,
+    "worker-per-ingress-replica": _require_worker_per_replica,
 }
 """Needs that no single key decides."""
 
@@ -304,34 +319,36 @@ class WithValue:
     @property
     def allowed(self) -> str:
         """The allowed values, formatted for an error message."""
-        return f"one of {', '.join(self.values)}" if self.values else f"a number from 1 to {_MOST_NODES}"
+        return f"one of {', '.join(self.values)}" if self.values else f"a number from 1 to {_MAX_NODES}"
 
     def accepts(self, value: str) -> bool:
         """Return whether the value is allowed for this need."""
         if self.values is None:
-            return re.fullmatch(r"[1-9][0-9]{0,3}", value) is not None and int(value) <= _MOST_NODES
+            return re.fullmatch(r"[1-9][0-9]{0,3}", value) is not None and int(value) <= _MAX_NODES
         return value in self.values
 
 
-def _application(name: str, inventory: Inventory, *, client: bool = False, admin_group: bool = False) -> None:
-    if why := application_lacks(name, inventory, client=client, admin_group=admin_group):
-        raise _Lacks(why)
+def _require_application(
+    name: str, inventory: Inventory, *, client: bool = False, admin_group: bool = False
+) -> None:
+    if reason := application_lacks(name, inventory, client=client, admin_group=admin_group):
+        raise _Lacks(reason)
 
 
-def _accounts(name: str, inventory: Inventory) -> None:
-    _application(name, inventory)
-    _all(inventory, f"relying_parties.{name}.username_claim")
+def _require_accounts(name: str, inventory: Inventory) -> None:
+    _require_application(name, inventory)
+    _require_all(inventory, f"relying_parties.{name}.username_claim")
     if credential := APPLICATIONS[name].credential:
-        _all(inventory, f"credentials.{credential}")
+        _require_all(inventory, f"credentials.{credential}")
 
 
-def _product(name: str, inventory: Inventory) -> None:
+def _require_product(name: str, inventory: Inventory) -> None:
     """Require the service's table, except on the reference platform, which must have every product."""
     if not inventory.conventions:
-        _all(inventory, f"services.{name}")
+        _require_all(inventory, f"services.{name}")
 
 
-def _program(name: str, inventory: Inventory) -> None:
+def _require_program(name: str, inventory: Inventory) -> None:
     """Require a program. Chromium also needs certutil to trust a private CA."""
     used = {name, "certutil"} if name == "chromium" and _has_private_roots(inventory) else {name}
     for program in inventory.out_of_reach.programs:
@@ -343,16 +360,16 @@ def _has_private_roots(inventory: Inventory) -> bool:
     return not lacking(inventory, ["acme"]) and inventory.public_roots is not None
 
 
-def _reach(name: str, inventory: Inventory) -> None:
+def _require_reachable(name: str, inventory: Inventory) -> None:
     for place in inventory.out_of_reach.places:
         if place == name:
             raise _Lacks(f"the workstation does not reach {PLACES[place]} (out_of_reach.places)")
 
 
-def _udp(place: str, inventory: Inventory) -> None:
+def _require_udp(place: str, inventory: Inventory) -> None:
     """Reject an SSH vantage point, because SSH forwards only TCP."""
-    if any(name == place and each.kind == "ssh" for name, each in inventory.vantages.items()):
-        raise _Lacks(f"{_SPOKEN[place]} can send DNS queries over TCP only")
+    if any(name == place and vantage.kind == "ssh" for name, vantage in inventory.vantages.items()):
+        raise _Lacks(f"{_VANTAGE_LABELS[place]} can send DNS queries over TCP only")
 
 
 def _without(section: str, inventory: Inventory) -> None:
@@ -361,19 +378,20 @@ def _without(section: str, inventory: Inventory) -> None:
 
 
 WITH_VALUE: Mapping[str, WithValue] = {
-    "admin-group": WithValue(partial(_application, admin_group=True), APPLICATIONS),
-    "application": WithValue(_application, APPLICATIONS),
-    "client-secret": WithValue(partial(_application, client=True), APPLICATIONS),
-    "accounts": WithValue(_accounts, APPLICATIONS),
+    "admin-group": WithValue(partial(_require_application, admin_group=True), APPLICATIONS),
+    "application": WithValue(_require_application, APPLICATIONS),
+    "client-secret": WithValue(partial(_require_application, client=True), APPLICATIONS),
+    "accounts": WithValue(_require_accounts, APPLICATIONS),
     "workers": WithValue(lambda least, inventory: inventory.workers[int(least) - 1]),
     "control-planes": WithValue(lambda least, inventory: inventory.controlplanes[int(least) - 1]),
     "etcd-members": WithValue(lambda number, inventory: inventory.controlplanes.exactly(int(number))),
-    "product": WithValue(_product, _PRODUCTS),
-    "udp": WithValue(_udp, tuple(_SPOKEN)),
+    "product": WithValue(_require_product, _PRODUCTS),
+    "udp": WithValue(_require_udp, tuple(_VANTAGE_LABELS)),
     "without": WithValue(_without, ("traces",)),
     "pod-nodes": WithValue(lambda least, inventory: inventory.pod_nodes[int(least) - 1]),
-    "reach": WithValue(_reach, PLACES),
+    "reach": WithValue(_require_reachable, PLACES),
     PROGRAM: WithValue(
-        _program, ("chromium", "git", "ip", "kubectl", "talosctl", "tcpdump", "testssl", "zonemaster-cli")
+        _require_program,
+        ("chromium", "git", "ip", "kubectl", "talosctl", "tcpdump", "testssl", "zonemaster-cli"),
     ),
 }

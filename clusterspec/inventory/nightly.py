@@ -20,7 +20,7 @@ UNNAMED = "unnamed"
 LONGEST_WINDOW = timedelta(days=14)
 
 
-def _moment(raw: object) -> datetime:
+def _parse_timestamp(raw: object) -> datetime:
     """Parse a timestamp. The UTC offset is required, as pods and workstations differ in time zone."""
     moment = datetime.fromisoformat(raw) if isinstance(raw, str) else raw
     if not isinstance(moment, datetime) or moment.tzinfo is None:
@@ -29,7 +29,7 @@ def _moment(raw: object) -> datetime:
 
 
 _MOMENT = "a time with its offset from UTC, for example 2027-01-09T18:00:00+01:00"
-Moment = Annotated[datetime, BeforeValidator(_moment), Field(description=_MOMENT)]
+Moment = Annotated[datetime, BeforeValidator(_parse_timestamp), Field(description=_MOMENT)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,11 +142,11 @@ class Nightly(Table):
     @property
     def credentials(self) -> dict[str, str]:
         """The names of the credentials by the keys that refer to them."""
-        named = {
+        names_by_key = {
             "notifications": self.notifications,
             "heartbeat.credential": self.heartbeat and self.heartbeat.credential,
             "issues.credential": self.issues and self.issues.credential,
             "bucket.access_key": self.bucket and self.bucket.access_key,
             "bucket.secret_key": self.bucket and self.bucket.secret_key,
         }
-        return {key: name for key, name in named.items() if name}
+        return {key: name for key, name in names_by_key.items() if name}

@@ -33,7 +33,7 @@ def index(word: str) -> int:
     """Return the index of an ordinal. Raises ValueError for any other word."""
     if word in _WORDS:
         return _WORDS.index(word)
-    found = int(word[:-2]) - 1
-    if ordinal(found) != word:
+    position = int(word[:-2]) - 1
+    if ordinal(position) != word:
         raise ValueError(f"{word!r} is not an ordinal")
-    return found
+    return position

@@ -28,7 +28,9 @@ class Paths:
 
     def above(self, path: str) -> str:
         """Return the longest configured prefix that matches the path."""
-        return max((one for one in self.planned if f"{path}/".startswith(f"{one.rstrip('/')}/")), key=len)
+        return max(
+            (prefix for prefix in self.planned if f"{path}/".startswith(f"{prefix.rstrip('/')}/")), key=len
+        )
 
 
 class Tables(dict[str, V]):

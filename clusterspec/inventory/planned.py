@@ -73,7 +73,7 @@ class Strict(Inventory):
     def of(cls, inventory: Inventory) -> Strict:
         """Return a strict view of the inventory, or the inventory itself if no such key is omitted."""
         tables = _partial_tables(inventory)
-        return cls(**_values(inventory) | tables) if tables else cast("Strict", inventory)
+        return cls(**_read_fields(inventory) | tables) if tables else cast("Strict", inventory)
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
@@ -91,7 +91,7 @@ class _Omitted:
         raise LeftOut(f"[{self._name}]")
 
 
-_SELDOM_THERE = frozenset({"metrics", "alerts", "logs", "traces", "dashboards", "tailnet"})
+_LAZY_SECTIONS = frozenset({"metrics", "alerts", "logs", "traces", "dashboards", "tailnet"})
 """Sections that raise only when one of their keys is read.
 
 `dataclasses.replace`, `repr` and `==` read every section and must work without these. Other sections raise on access,
@@ -121,13 +121,13 @@ class Planned(Strict):
     @classmethod
     def of(cls, inventory: Inventory) -> Planned:
         """Return a view of the inventory that raises for omitted sections and keys."""
-        return cls(**_values(inventory) | _partial_tables(inventory))
+        return cls(**_read_fields(inventory) | _partial_tables(inventory))
 
     if not TYPE_CHECKING:
 
         def __getattribute__(self, name: str) -> Any:
             value = super().__getattribute__(name)
-            if value is None and name in _SELDOM_THERE:
+            if value is None and name in _LAZY_SECTIONS:
                 return _Omitted(name)
             if value is None and name in Planned.__annotations__:
                 raise LeftOut(f"[{name}]")
@@ -138,22 +138,22 @@ class Planned(Strict):
 
 def as_written(inventory: Inventory) -> Inventory:
     """Convert any view back to a plain inventory, in which omitted values are None."""
-    values = _values(inventory)
-    tables = {kind.section: kind.__bases__[-1](**_values(values[kind.section])) for kind in _TABLES}
+    values = _read_fields(inventory)
+    tables = {kind.section: kind.__bases__[-1](**_read_fields(values[kind.section])) for kind in _TABLES}
     return Inventory(**values | tables)
 
 
-def _values(table: Any) -> dict[str, Any]:
+def _read_fields(table: Any) -> dict[str, Any]:
     """Return a table's field values without raising for omitted ones."""
-    found = {each.name: object.__getattribute__(table, each.name) for each in dataclasses.fields(table)}
-    return {name: None if isinstance(value, _Omitted) else value for name, value in found.items()}
+    values = {field.name: object.__getattribute__(table, field.name) for field in dataclasses.fields(table)}
+    return {name: None if isinstance(value, _Omitted) else value for name, value in values.items()}
 
 
 def _partial_tables(inventory: Inventory) -> dict[str, Any]:
     """Return strict versions of the tables that omit a key."""
-    found = {kind: _values(getattr(inventory, kind.section)) for kind in _TABLES}
+    values_by_class = {kind: _read_fields(getattr(inventory, kind.section)) for kind in _TABLES}
     return {
         kind.section: kind(**values)
-        for kind, values in found.items()
+        for kind, values in values_by_class.items()
         if any(values[name] is None for name in kind.__annotations__)
     }

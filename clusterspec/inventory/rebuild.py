@@ -18,7 +18,7 @@ _GLOBS = 'an address of a resource, in which "*" stands for any text: "module.no
 Glob = Annotated[str, Field(strict=True, pattern=r"\S", description=_GLOBS)]
 
 
-def _inside(text: str) -> str:
+def _validate_relative_path(text: str) -> str:
     path = PurePosixPath(text)
     if path.is_absolute() or ".." in path.parts:
         raise ValueError
@@ -26,7 +26,7 @@ def _inside(text: str) -> str:
 
 
 _INSIDE = 'a path below `rebuild.root`, without ".."'
-Inside = Annotated[kinds.Text, AfterValidator(_inside), Field(description=_INSIDE)]
+Inside = Annotated[kinds.Text, AfterValidator(_validate_relative_path), Field(description=_INSIDE)]
 
 
 @dataclass(frozen=True, slots=True)

@@ -43,9 +43,10 @@ def generated() -> dict[Path, str]:
 
     """
     readme = FOLDER / "README.md"
-    named = {each.__name__: each for each in tables()}
+    tables_by_name = {table.__name__: table for table in tables()}
     text = _BLOCK.sub(
-        lambda block: f"{block[1]}{rows(named[block[2]])}\n{block[3]}", readme.read_text(encoding="utf-8")
+        lambda block: f"{block[1]}{rows(tables_by_name[block[2]])}\n{block[3]}",
+        readme.read_text(encoding="utf-8"),
     )
     return {
         readme: text,
@@ -66,15 +67,15 @@ def tables(hint: Any = Inventory) -> Iterator[type[Any]]:
 
 def rows(table: type[Any]) -> str:
     """The keys of a table as Markdown rows."""
-    said = explained(table)
+    descriptions = explained(table)
     lines = ["| key | | allowed | meaning |", "|---|---|---|---|"]
     for name, key in keys(table).items():
-        written = TIMEOUTS if (table, name) == (Inventory, FIELD) else name
-        mark = "●" if key.default is REQUIRED else f"`{default}`" if (default := _default(key)) else ""
+        toml_name = TIMEOUTS if (table, name) == (Inventory, FIELD) else name
+        mark = "●" if key.default is REQUIRED else f"`{default}`" if (default := _format_default(key)) else ""
         mark = "`1`" if name == "schema" else mark
         mark = "" if (table.__name__, name) in {("Inventory", "cluster"), ("Cluster", "name")} else mark
         allowed = "" if is_table(key.hint) or is_named(key.hint) else describe(key.hint)
-        lines.append(f"| `{written}` | {mark} | {allowed} | {said[name]} |")
+        lines.append(f"| `{toml_name}` | {mark} | {allowed} | {descriptions[name]} |")
     return "\n".join(lines)
 
 
@@ -82,15 +83,15 @@ def rows(table: type[Any]) -> str:
 def explained(table: type[Any]) -> Mapping[str, str]:
     """Return the docstring of each field. Raises KeyError if a field has none."""
     (body,) = ast.parse(inspect.getsource(table)).body
-    found: dict[str, str] = {}
+    docstrings: dict[str, str] = {}
     lines = body.body if isinstance(body, ast.ClassDef) else []
-    for field, below in itertools.pairwise(lines):
-        if isinstance(field, ast.AnnAssign) and isinstance(below, ast.Expr):
-            found[ast.unparse(field.target)] = " ".join(ast.literal_eval(below.value).split())
-    return {name: found[name] for name in keys(table)}
+    for field, next_statement in itertools.pairwise(lines):
+        if isinstance(field, ast.AnnAssign) and isinstance(next_statement, ast.Expr):
+            docstrings[ast.unparse(field.target)] = " ".join(ast.literal_eval(next_statement.value).split())
+    return {name: docstrings[name] for name in keys(table)}
 
 
-def _default(key: Key) -> str:
+def _format_default(key: Key) -> str:
     """A default as TOML; "" for an empty one."""
     if key.default in ((), {}, None) or is_table(key.hint):
         return ""
@@ -109,19 +110,23 @@ class _Schema(GenerateJsonSchema):
 
 def schema() -> dict[str, Any]:
     """The JSON schema of an inventory, for editors. It does not contain the checks between sections."""
-    made = adapter(Inventory).json_schema(schema_generator=_Schema)
+    json_schema = adapter(Inventory).json_schema(schema_generator=_Schema)
     for table in tables():
-        part = made if table is Inventory else made["$defs"][table.__name__]
+        table_schema = json_schema if table is Inventory else json_schema["$defs"][table.__name__]
         for name, key in keys(table).items():
-            default = f" Default: {_default(key)}." if key.default is not REQUIRED and _default(key) else ""
+            default = (
+                f" Default: {_format_default(key)}."
+                if key.default is not REQUIRED and _format_default(key)
+                else ""
+            )
             allowed = "" if is_table(key.hint) or is_named(key.hint) else f" Allowed: {describe(key.hint)}."
-            about = f"{explained(table)[name]}.{allowed}{default}"
-            part["properties"][name].pop("title", None)
-            part["properties"][name]["description"] = about
-    made["properties"][TIMEOUTS] = made["properties"][FIELD]
+            description = f"{explained(table)[name]}.{allowed}{default}"
+            table_schema["properties"][name].pop("title", None)
+            table_schema["properties"][name]["description"] = description
+    json_schema["properties"][TIMEOUTS] = json_schema["properties"][FIELD]
     # The loader supplies the defaults of `schema` and `cluster.name`.
-    del made["required"], made["$defs"]["Cluster"]["required"]
-    return {"$schema": _Schema.schema_dialect, **made}
+    del json_schema["required"], json_schema["$defs"]["Cluster"]["required"]
+    return {"$schema": _Schema.schema_dialect, **json_schema}
 
 
 def main() -> None:

@@ -20,19 +20,19 @@ MOST_LINES = 1000
 _SHIPPED_FILE = paths.FEATURES / "roadmap.toml"
 _ALLOWED = "a roadmap: see docs/roadmap.md"
 _TEXT = "a string that is not empty"
-_WORDS = "a list of ids, features or categories"
+_SELECTORS = "a list of ids, features or categories"
 _ALTERNATIVES = 'two or more lists of ids, features or categories, none of them empty: [["a"], ["b", "c"]]'
 _LISTS = {
-    "scenarios": f"{_WORDS}; [] if no scenario covers this line",
-    "where_supported": _WORDS,
-    "conventions": _WORDS,
-    "supporting": _WORDS,
+    "scenarios": f"{_SELECTORS}; [] if no scenario covers this line",
+    "where_supported": _SELECTORS,
+    "conventions": _SELECTORS,
+    "supporting": _SELECTORS,
     "parts": "a list of the components that substitutes may replace",
     "products": "a list of names from the table [products]",
 }
-_OF_A_LINE = ("text", "either", *_LISTS, "note")
+_LINE_KEYS = ("text", "either", *_LISTS, "note")
 _IMAGES = 'a list of image names without registry and tag, such as "gitea"'
-_PRODUCT_KEYS = {"images": _IMAGES, "scenarios": _WORDS, "alternatives": _IMAGES}
+_PRODUCT_KEYS = {"images": _IMAGES, "scenarios": _SELECTORS, "alternatives": _IMAGES}
 
 
 class Invalid(ValueError):
@@ -41,8 +41,8 @@ class Invalid(ValueError):
     def __init__(self, file: Path, mistakes: list[Mistake]) -> None:
         super().__init__(
             "\n".join(
-                f"{file}: {f'{key}: ' if key else ''}found {found}; allowed: {allowed}"
-                for key, found, allowed in mistakes
+                f"{file}: {f'{key}: ' if key else ''}found {actual}; allowed: {allowed}"
+                for key, actual, allowed in mistakes
             )
         )
         self.mistakes = mistakes
@@ -66,14 +66,14 @@ def read(named: str | Path) -> Roadmap:
         raise Invalid(
             file, [Mistake("", f"a file that cannot be read ({error.strerror})", _ALLOWED)]
         ) from None
-    if mistakes := list(_errors(document)):
+    if mistakes := list(_validate_document(document)):
         raise Invalid(file, mistakes)
     products = {
         name: Product(name, **{key: tuple(values) for key, values in table.items()})
         for name, table in document.get("products", {}).items()
     }
     lines = tuple(
-        _line(section["title"], line, products)
+        _build_line(section["title"], line, products)
         for section in document["sections"]
         for line in section["lines"]
     )
@@ -82,7 +82,7 @@ def read(named: str | Path) -> Roadmap:
     return Roadmap(document.get("title", "Roadmap"), lines, beyond=tuple(document.get("beyond", ())))
 
 
-def _line(section: str, line: dict[str, Any], products: dict[str, Product]) -> RoadmapLine:
+def _build_line(section: str, line: dict[str, Any], products: dict[str, Product]) -> RoadmapLine:
     roles = Roles(
         required=tuple(line.get("scenarios", ())),
         either=tuple(map(tuple, line.get("either", ()))),
@@ -101,105 +101,113 @@ def _line(section: str, line: dict[str, Any], products: dict[str, Product]) -> R
     )
 
 
-def _errors(document: dict[str, Any]) -> Iterator[Mistake]:
-    yield from _keys("", document, (KEY, "title", "beyond", "products", "sections"))
-    yield from _words("beyond", document.get("beyond", []), _WORDS)
+def _validate_document(document: dict[str, Any]) -> Iterator[Mistake]:
+    yield from _validate_keys("", document, (KEY, "title", "beyond", "products", "sections"))
+    yield from _validate_strings("beyond", document.get("beyond", []), _SELECTORS)
     yield from _validate_products(document.get("products", {}))
-    yield from _text("title", document.get("title", "Roadmap"))
-    sections = _tables(document.get("sections"))
+    yield from _validate_text("title", document.get("title", "Roadmap"))
+    sections = _as_tables(document.get("sections"))
     if not sections:
-        yield Mistake("sections", _found(document.get("sections")), "at least one table [[sections]]")
+        yield Mistake(
+            "sections", _describe_value(document.get("sections")), "at least one table [[sections]]"
+        )
     for number, section in enumerate(sections):
-        place = f"sections[{number}]"
-        yield from _keys(f"{place}.", section, ("title", "lines"))
-        yield from _text(f"{place}.title", section.get("title"))
-        lines = _tables(section.get("lines"))
+        key_prefix = f"sections[{number}]"
+        yield from _validate_keys(f"{key_prefix}.", section, ("title", "lines"))
+        yield from _validate_text(f"{key_prefix}.title", section.get("title"))
+        lines = _as_tables(section.get("lines"))
         if not lines:
             yield Mistake(
-                f"{place}.lines", _found(section.get("lines")), "at least one table [[sections.lines]]"
+                f"{key_prefix}.lines",
+                _describe_value(section.get("lines")),
+                "at least one table [[sections.lines]]",
             )
         for index, line in enumerate(lines):
-            yield from _of_a_line(f"{place}.lines[{index}].", line)
+            yield from _validate_line(f"{key_prefix}.lines[{index}].", line)
             yield from _find_undefined_products(
-                f"{place}.lines[{index}].products", line.get("products"), document.get("products", {})
+                f"{key_prefix}.lines[{index}].products", line.get("products"), document.get("products", {})
             )
 
 
 def _validate_products(products: object) -> Iterator[Mistake]:
     if not isinstance(products, dict):
-        yield Mistake("products", _found(products), "a table with one table for each product")
+        yield Mistake("products", _describe_value(products), "a table with one table for each product")
         return
     for name, value in cast("dict[str, object]", products).items():
         if not isinstance(value, dict):
-            yield Mistake(f"products.{name}", _found(value), f"a table with {', '.join(_PRODUCT_KEYS)}")
+            yield Mistake(
+                f"products.{name}", _describe_value(value), f"a table with {', '.join(_PRODUCT_KEYS)}"
+            )
             continue
         table = cast("dict[str, Any]", value)
-        yield from _keys(f"products.{name}.", table, tuple(_PRODUCT_KEYS))
+        yield from _validate_keys(f"products.{name}.", table, tuple(_PRODUCT_KEYS))
         for key, allowed in _PRODUCT_KEYS.items():
-            yield from _words(f"products.{name}.{key}", table.get(key, []), allowed)
+            yield from _validate_strings(f"products.{name}.{key}", table.get(key, []), allowed)
 
 
 def _find_undefined_products(key: str, names: object, products: object) -> Iterator[Mistake]:
     if isinstance(names, list) and isinstance(products, dict):
         for name in cast("list[object]", names):
             if isinstance(name, str) and name not in products:
-                yield Mistake(key, _found(name), _LISTS["products"])
+                yield Mistake(key, _describe_value(name), _LISTS["products"])
 
 
-def _of_a_line(place: str, line: dict[str, Any]) -> Iterator[Mistake]:
-    yield from _keys(place, line, _OF_A_LINE)
-    yield from _text(f"{place}text", line.get("text"))
+def _validate_line(key_prefix: str, line: dict[str, Any]) -> Iterator[Mistake]:
+    yield from _validate_keys(key_prefix, line, _LINE_KEYS)
+    yield from _validate_text(f"{key_prefix}text", line.get("text"))
     if "note" in line:
-        yield from _text(f"{place}note", line["note"])
+        yield from _validate_text(f"{key_prefix}note", line["note"])
     for key, allowed in _LISTS.items():
         if key in line:
-            yield from _words(f"{place}{key}", line[key], allowed)
+            yield from _validate_strings(f"{key_prefix}{key}", line[key], allowed)
     if "either" in line:
-        yield from _alternatives(f"{place}either", line["either"])
+        yield from _validate_alternatives(f"{key_prefix}either", line["either"])
     if line.get("scenarios") or line.get("either") or line.get("where_supported"):
         return
     if line.get("conventions"):
         allowed = "conventions only in addition to other scenarios; otherwise list them under `scenarios`"
-        yield Mistake(f"{place}conventions", "no other scenario", allowed)
+        yield Mistake(f"{key_prefix}conventions", "no other scenario", allowed)
     elif "scenarios" not in line:
-        yield Mistake(f"{place}scenarios", "nothing", _LISTS["scenarios"])
+        yield Mistake(f"{key_prefix}scenarios", "nothing", _LISTS["scenarios"])
 
 
-def _alternatives(key: str, value: object) -> Iterator[Mistake]:
-    found = _found(value)
+def _validate_alternatives(key: str, value: object) -> Iterator[Mistake]:
+    actual = _describe_value(value)
     lists = cast("list[object]", value) if isinstance(value, list) else []
-    if not lists[1:] or not all(isinstance(each, list) and each != [] for each in lists):
-        yield Mistake(key, found, _ALTERNATIVES)
+    if not lists[1:] or not all(isinstance(element, list) and element != [] for element in lists):
+        yield Mistake(key, actual, _ALTERNATIVES)
         return
     for index, words in enumerate(lists):
-        yield from _words(f"{key}[{index}]", words, _WORDS)
+        yield from _validate_strings(f"{key}[{index}]", words, _SELECTORS)
 
 
-def _words(key: str, value: object, allowed: str) -> Iterator[Mistake]:
+def _validate_strings(key: str, value: object, allowed: str) -> Iterator[Mistake]:
     if not isinstance(value, list):
-        yield Mistake(key, _found(value), allowed)
+        yield Mistake(key, _describe_value(value), allowed)
         return
     for index, word in enumerate(cast("list[object]", value)):
-        yield from _text(f"{key}[{index}]", word)
+        yield from _validate_text(f"{key}[{index}]", word)
 
 
-def _keys(place: str, table: dict[str, Any], known: tuple[str, ...]) -> Iterator[Mistake]:
-    for key in (key for key in table if key not in known):
-        near = difflib.get_close_matches(key, known, n=1)
-        meant = f' (did you mean "{near[0]}"?)' if near else ""
-        yield Mistake(f"{place}{key}", f"an unknown key{meant}", ", ".join(known))
+def _validate_keys(
+    key_prefix: str, table: dict[str, Any], allowed_keys: tuple[str, ...]
+) -> Iterator[Mistake]:
+    for key in (key for key in table if key not in allowed_keys):
+        matches = difflib.get_close_matches(key, allowed_keys, n=1)
+        suggestion = f' (did you mean "{matches[0]}"?)' if matches else ""
+        yield Mistake(f"{key_prefix}{key}", f"an unknown key{suggestion}", ", ".join(allowed_keys))
 
 
-def _text(key: str, value: object) -> Iterator[Mistake]:
+def _validate_text(key: str, value: object) -> Iterator[Mistake]:
     if not isinstance(value, str) or not value.strip():
-        yield Mistake(key, _found(value), _TEXT)
+        yield Mistake(key, _describe_value(value), _TEXT)
 
 
-def _tables(value: object) -> list[dict[str, Any]]:
+def _as_tables(value: object) -> list[dict[str, Any]]:
     """Return the value if it is a list of tables, otherwise an empty list."""
     items = cast("list[Any]", value) if isinstance(value, list) else []
-    return items if all(isinstance(each, dict) for each in items) else []
+    return items if all(isinstance(element, dict) for element in items) else []
 
 
-def _found(value: object) -> str:
+def _describe_value(value: object) -> str:
     return "nothing" if value is None else shown("", value)

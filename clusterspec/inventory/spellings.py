@@ -22,16 +22,16 @@ def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake
     if not (isinstance(new, dict) and isinstance(old, dict)):
         return {**fields, FIELD: old if isinstance(new, dict) else new}, []
     new, old = cast("dict[str, Any]", new), cast("dict[str, Any]", old)
-    twice = [
+    duplicates = [
         Mistake(f"{FIELD}.{name}", f"a value in both [{TIMEOUTS}] and [{FIELD}]", f"one, in [{TIMEOUTS}]")
         for name in new
         if name in old
     ]
-    return {**fields, FIELD: old | new}, twice
+    return {**fields, FIELD: old | new}, duplicates
 
 
 def as_written(mistake: Mistake, document: Mapping[str, Any]) -> Mistake:
     """Rewrite an error to say `timeouts`, unless the file uses only the legacy section name."""
     if FIELD in document and TIMEOUTS not in document:
         return mistake
-    return Mistake(*(re.sub(rf"(?<![\w.]){FIELD}\b", TIMEOUTS, each) for each in mistake))
+    return Mistake(*(re.sub(rf"(?<![\w.]){FIELD}\b", TIMEOUTS, text) for text in mistake))

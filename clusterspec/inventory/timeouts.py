@@ -56,11 +56,11 @@ DEFAULTS: Mapping[str, Waiting] = {
 
 def defaults(dns: Dns | None) -> Mapping[str, Waiting]:
     """Return the default timeouts. Every call returns the same objects, so callers can compare identity."""
-    return {**DEFAULTS, "certificate_issued": _issued(dns.refresh if dns else 0.0)}
+    return {**DEFAULTS, "certificate_issued": _compute_issuance_timeout(dns.refresh if dns else 0.0)}
 
 
 @cache
-def _issued(refresh: float) -> Waiting:
+def _compute_issuance_timeout(refresh: float) -> Waiting:
     """Add the zone refresh interval, after which a DNS-01 challenge record reaches the VPS."""
-    usual = DEFAULTS["certificate_issued"]
-    return Waiting(usual.within + refresh, usual.every)
+    default = DEFAULTS["certificate_issued"]
+    return Waiting(default.within + refresh, default.every)

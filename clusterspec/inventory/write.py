@@ -29,25 +29,25 @@ def write(inventory: Inventory) -> str:
 def flattened(inventory: Inventory) -> dict[str, str]:
     """Flatten the inventory to strings by dotted key, such as ``nodes.worker0.address``, for comparison."""
     values = adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
-    found = dict(_flat(values))
+    values_by_key = dict(_flatten(values))
     # Redact the commands, because these values appear in reports.
     if (rebuild := inventory.rebuild) and rebuild.destroy:
-        for key in filter(_COMMAND.fullmatch, found):
-            found[key] = rebuild.spoken(json.loads(found[key]))
-    return found
+        for key in filter(_COMMAND.fullmatch, values_by_key):
+            values_by_key[key] = rebuild.spoken(json.loads(values_by_key[key]))
+    return values_by_key
 
 
-def _flat(value: Any, place: str = "") -> Iterator[tuple[str, str]]:
+def _flatten(value: Any, path: str = "") -> Iterator[tuple[str, str]]:
     """Yield dotted keys and values recursively. Tables in a list are identified by name."""
     match value:
         case dict():
-            for key, each in cast("dict[str, Any]", value).items():
-                yield from _flat(each, f"{place}.{key}".lstrip("."))
-        case [{"name": _}, *_] if not place.startswith("extra."):
-            for each in cast("list[dict[str, Any]]", value):
-                yield from _flat(each, f"{place}.{each['name']}")
+            for key, child in cast("dict[str, Any]", value).items():
+                yield from _flatten(child, f"{path}.{key}".lstrip("."))
+        case [{"name": _}, *_] if not path.startswith("extra."):
+            for child in cast("list[dict[str, Any]]", value):
+                yield from _flatten(child, f"{path}.{child['name']}")
         case _:
-            yield place, value if isinstance(value, str) else json.dumps(value)
+            yield path, value if isinstance(value, str) else json.dumps(value)
 
 
 def as_existing(
@@ -83,5 +83,7 @@ def with_roots(acme: Acme | None, roots: Mapping[str, Path]) -> Acme | None:
     """The ACME section with the files of root certificates, by the environment's name."""
     if acme is None:
         return None
-    filled = {name: dataclasses.replace(getattr(acme, name), roots=file) for name, file in roots.items()}
-    return dataclasses.replace(acme, **filled)
+    environments = {
+        name: dataclasses.replace(getattr(acme, name), roots=file) for name, file in roots.items()
+    }
+    return dataclasses.replace(acme, **environments)
