@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the virtual environment from the locked wheels, and provides the Debian packages of a level.
+# Creates the virtual environment from the locked wheels, and provides the Debian packages of a level.
 #   $1 the Python to use, $2 the folder of the virtual environment, or - for none, $3 the level:
 #     python         no packages; needs neither root nor Debian
 #     unit           like python, but only the wheels that `make test` needs
@@ -43,7 +43,7 @@ installed() {
     dpkg-query --show --showformat='${db:Status-Status} ${Package}\n' | sed -n 's/^installed //p' | sort -u
 }
 
-# Those of the given packages that this distribution has. Only the tests that need the others fail.
+# Print the given packages that this distribution provides. Only the tests that need the others fail.
 obtainable() {
     local names absent
     names=$(LC_ALL=C apt-cache policy "$@" |
@@ -78,18 +78,18 @@ install_packages() (
         chmod +x "$policy"
     fi
     echo "installing $# Debian packages"
-    # Another source may fail while Debian's answers.
+    # Ignore errors: a third-party source may fail while Debian's works.
     updated=$(apt-get update -qq 2>&1) || true
     names=$*
     if [ "$level$system" = test ] && ! is_debian; then names=$(obtainable "$@"); fi
     # shellcheck disable=SC2086
-    said=$(DEBIAN_FRONTEND=noninteractive apt-get install -qq --yes --no-install-recommends --no-remove \
+    output=$(DEBIAN_FRONTEND=noninteractive apt-get install -qq --yes --no-install-recommends --no-remove \
         -o DPkg::Lock::Timeout=300 $names 2>&1) ||
-        fail "apt-get failed:"$'\n'"$(printf '%s\n' ${updated:+"$updated"} "$said" | tail -n 15)" \
-            "correct that, and run the command again"
+        fail "apt-get failed:"$'\n'"$(printf '%s\n' ${updated:+"$updated"} "$output" | tail -n 15)" \
+            "fix the error above and run the command again"
 )
 
-# Scenarios look for it beside Python when pytest is started directly.
+# Scenarios look for kubectl beside Python when pytest is started directly.
 install_kubectl() {
     PYTHONPATH=$here "$venv/bin/python" -P -c '
 import pathlib, sys
@@ -114,7 +114,7 @@ install_wheels() {
         wheels=$venv/$subset.lock bytecode=--no-compile-bytecode
         "$venv/bin/python" -I "$here/provisioning/lock_subset.py" "$here" "$subset" >"$wheels"
     fi
-    # uv takes a fraction of pip's time. It does not read pip's settings, so pip is the way out.
+    # uv takes a fraction of pip's time. It does not read pip's settings, so pip is the fallback.
     index=${PIP_INDEX_URL:-$("${pip[@]}" config list | sed -n "s/^[a-z]*\.index-url='\(.*\)'$/\1/p" | tail -n 1)}
     [ -z "$index" ] || export UV_DEFAULT_INDEX=${UV_DEFAULT_INDEX:-$index}
     awk '/^[^ ]/ { on = /^uv==/ } on' "$lock" >"$venv/uv.lock"
@@ -137,7 +137,7 @@ install_wheels() {
     cp "$lock" "$stamp"
 }
 
-command -v "$python" >/dev/null || fail "there is no $python" "install Python 3.11 or newer, or name it: make PYTHON=PATH"
+command -v "$python" >/dev/null || fail "$python was not found" "install Python 3.11 or newer, or set its path: make PYTHON=PATH"
 subset=
 case $level in
 python | test | image) ;;
@@ -152,7 +152,7 @@ lab) check_host ;;
     if is_root && has_apt; then level=test; fi
     if check_host 2>/dev/null; then level=lab; fi
     ;;
-*) fail "there is no level $level" "use python, unit, test, image, minimal or lab" ;;
+*) fail "unknown setup level $level" "use python, unit, test, image, minimal or lab" ;;
 esac
 
 stamp=$venv/.ready${subset:+-$subset}
@@ -164,7 +164,7 @@ if [ "$level" = lab ] || [ "$level" = minimal ] || { [ -n "$packages" ] && [ "$v
     system=yes
     packages=$(missing host | xargs)
 fi
-# Ubuntu, for one, has no Chromium among its packages: do not ask for it again and again.
+# Skip packages that the distribution lacks, such as Chromium on Ubuntu, instead of retrying on every run.
 if [ -n "$packages" ] && [ "$level$system" = test ] && has_apt && ! is_debian && [ -n "$(apt-get indextargets)" ]; then
     # shellcheck disable=SC2086
     packages=$(obtainable $packages | xargs)
@@ -180,11 +180,11 @@ fi
 
 if ! has_apt; then
     [ -z "$first" ] || fail "$python has no module ensurepip" "install it, or use another Python: make PYTHON=PATH"
-    [ "$level" != image ] || fail "the image is made of Debian's packages" "build it on Debian 12"
+    [ "$level" != image ] || fail "the image requires Debian packages" "build it on Debian 12"
     [ -z "$packages" ] || [ -n "$system" ] || echo "note: some tests need the equivalents of these Debian packages: $packages" >&2
     packages=
 elif is_root; then
-    remove_policy # of a run that was killed
+    remove_policy # left by a run that was killed
 elif [ -n "$first$packages" ]; then
     fail "Debian packages are missing, which only root can install: $(echo "$first" "$packages" | xargs)" \
         "sudo $(printf '%q' "$here/setup.sh") $(printf '%q' "$python") - $level"
@@ -196,11 +196,11 @@ if [ -n "$packages" ]; then
     # shellcheck disable=SC2086
     install_packages $packages &
     apt=$!
-    # dpkg must not be left alone with half of its work.
+    # Do not exit while dpkg is still installing.
     trap 'wait' EXIT
 fi
 [ -n "$ready" ] || [ "$venv" = - ] || install_wheels
 [ -z "$apt" ] || wait "$apt"
-# Whoever asks for the level lab or minimal builds the system with the other artifacts.
+# For the lab and minimal levels, the caller builds the Debian system with the other artifacts.
 [ -z "$system" ] || [ "$venv" = - ] || [ "${3:-}" = lab ] || [ "$level" = minimal ] ||
     PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --system

@@ -1,1 +1,1 @@
-"""Drafts an inventory from what a running cluster contains. It reads, and changes nothing."""
+"""Draft an inventory from a running cluster, using read-only requests."""

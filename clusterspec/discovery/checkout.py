@@ -1,4 +1,4 @@
-"""What the cluster's Git repository says of its machines, which the API does not know."""
+"""Discover node settings that the Kubernetes API does not expose from the cluster's Git repository."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.repository.values import get
 
 
 def of_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
-    """The mirrors and resolvers of the machines, and the advertised route.
+    """Yield the nodes' registry mirrors and DNS resolvers, and the advertised route.
 
     within: the smallest network with the load balancer addresses; a repository may describe several clusters.
     Raises NotADirectoryError.

@@ -1,4 +1,4 @@
-"""The cluster from which an inventory is drafted: a snapshot with its values, and what its API server says."""
+"""The input to discovery: a snapshot of the cluster's objects, and API server metadata."""
 
 from __future__ import annotations
 
@@ -34,12 +34,15 @@ KINDS: Mapping[str, Collection[str]] = {
     "storage.k8s.io": ("StorageClass",),
     "trust.cert-manager.io": ("Bundle",),
 }
-"""Those that a draft reads, by API group."""
+"""The kinds that discovery reads, by API group."""
 
 
 @dataclass(frozen=True)
 class Cluster:
-    """groups: of the API; None if they are not known. secrets: the keys of each Secret by namespace and name."""
+    """A cluster snapshot with API server metadata.
+
+    groups: the served API groups, or None if unknown. secrets: each Secret's keys, by namespace and name.
+    """
 
     snapshot: Objects
     server: str = ""
@@ -52,7 +55,7 @@ class Cluster:
 
     @classmethod
     def of(cls, api: Api, kinds: Mapping[str, Collection[str]] = KINDS) -> Cluster:
-        """Ask for no Secret. Raises CannotObserve if the API does not answer, or does not know the user."""
+        """Read the cluster, except Secrets. Raises CannotObserve if connecting or authenticating fails."""
         version = str((api.get("the API server's version", "/version") or {}).get("gitVersion", ""))
         identity, groups = _identity(api), frozenset(objects.versions(api))
         return cls(snapshots.take_what_is_served(api, kinds), api.server, version, identity, groups)
@@ -79,7 +82,7 @@ def with_keys_of_secrets(cluster: Cluster, api: Api) -> Cluster:
 
 
 def _identity(api: Api) -> str:
-    """Return "" for a user who may not read it."""
+    """Return the UID of kube-system, or "" if the user may not read it."""
     try:
         return kubernetes.identity(api)
     except CannotObserve as error:

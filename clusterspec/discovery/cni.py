@@ -1,4 +1,4 @@
-"""The network plugin."""
+"""Discover the CNI plugin."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from clusterspec.discovery.workloads import Workload
 
 
 def of_cni(known: Known) -> Iterator[Fact]:
-    """Cilium with its settings; Calico, which enforces policies too."""
+    """Yield Cilium's settings, or for Calico only that NetworkPolicies are enforced."""
     if agent := _running(known, "cilium-agent"):
         settings = known.cluster.configmap(agent.namespace, "cilium-config")
         source = f"the ConfigMap {agent.namespace}/cilium-config"

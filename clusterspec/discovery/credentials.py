@@ -1,4 +1,4 @@
-"""Where the credentials of scenarios are: names and keys of Secrets, never their values."""
+"""Discover which Secrets hold the credentials that scenarios use. Only names and keys are recorded."""
 
 from __future__ import annotations
 
@@ -14,16 +14,15 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
 
 Reference = tuple[str, str, str]
-"""Namespace, name and key."""
+"""A Secret's namespace, name and key."""
 
 
 @dataclass(frozen=True, slots=True)
 class Sought:
-    """A credential and its usual places.
+    """Search patterns for a credential. Patterns are regular expressions, best match first.
 
-    product: of the namespace. variable: of the environment of its pods that comes from a Secret.
-    secret: "NAME/KEY". Both are regular expressions, the best match first.
-    used: only a Secret that its pods have.
+    product: the product whose namespace is searched. variable: patterns for environment variables that come from a
+    Secret. secret: patterns for "NAME/KEY". used: consider only Secrets that the product's pods use.
     """
 
     product: str
@@ -34,9 +33,9 @@ class Sought:
 
 SOUGHT = {
     **{
-        one.credential: Sought(name, (f"({name}_)?admin_password",), (f"{name}.*admin.*/password",))
-        for name, one in APPLICATIONS.items()
-        if one.administrator
+        app.credential: Sought(name, (f"({name}_)?admin_password",), (f"{name}.*admin.*/password",))
+        for name, app in APPLICATIONS.items()
+        if app.administrator
     },
     "powerdns-api": Sought("powerdns", ("(pdns|powerdns).*api_?key",), ("(pdns|powerdns).*api.*/.*key",)),
     "keycloak": Sought(
@@ -48,15 +47,15 @@ SOUGHT = {
     "harbor-admin": Sought("harbor", ("harbor_admin_password",), (".*/harbor_admin_password",)),
     "grafana-admin": Sought("grafana", ("gf_security_admin_password",), ("grafana.*/admin-password",)),
     "vault-root": Sought("vault", (), (".*/vault-root", ".*/root[-_]?token")),
-    # Synapse's chart makes a value of its own, whatever other Secret has this name.
+    # Synapse's chart generates its own value, so a Secret with a matching name may be unused.
     "matrix-registration": Sought("matrix", (), (".*registration.*/.*",), used=True),
 }
-"""By the name in the inventory; those of the identity provider's administration by the product."""
+"""Search patterns by credential name. Identity provider admin credentials are keyed by product."""
 CLIENT_SECRET = (
     (r".*(oauth|oidc|client).*secret(_\d+)?",),
     (".*(oauth|oidc|client|sso).*/.*client_?secret", ".*(oauth|oidc|client|sso).*/secret"),
 )
-"""Where an application has its client secret."""
+"""The variable and Secret patterns for an application's OIDC client secret."""
 _NAMES = frozenset({"username", "admin-user"})
 
 
@@ -73,13 +72,13 @@ def of_credentials(known: Known) -> Iterator[Fact]:
 
 
 def _tokens(known: Known) -> dict[str, Reference]:
-    """An access token of Gitea's administrator stays valid when the Secret with the password is generated anew."""
+    """Prefer Gitea's admin token, which stays valid when the password Secret is regenerated."""
     token = _found(known, Sought("gitea", secret=("gitea.*admin.*/token",)))
     return {"gitea-admin": token} if token else {}
 
 
 def _administrator(known: Known, name: str, usual: str, reference: Reference) -> Iterator[Fact]:
-    """The administrator's name beside a generated password, where External Secrets has it as plain text."""
+    """Yield the admin user name if the password's ExternalSecret template has it in plain text."""
     for item in known.snapshot.all("ExternalSecret", reference[0]):
         for key, text in _template(item).items():
             if place(item)[1] == reference[1] and key in _NAMES and "{{" not in text and text != usual:
@@ -121,7 +120,7 @@ def _found(known: Known, sought: Sought) -> Reference | None:
 
 
 def _mounted(workload: Workload) -> Iterator[str]:
-    """Yield the names of the Secrets that the pods have as a whole."""
+    """Yield the names of the Secrets that the pods use as volumes or through `envFrom`."""
     for volume in parts(workload.pod, "volumes"):
         yield str(part(volume, "secret").get("secretName"))
         yield from (str(part(one, "secret").get("name")) for one in parts(volume, "projected", "sources"))

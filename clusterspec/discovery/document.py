@@ -1,4 +1,4 @@
-"""Writes a draft as TOML, in the order of the schema. What was not found is a comment that says where to look."""
+"""Render a draft as TOML in schema order. Missing values become comments that say where to find them."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ PLACES: Mapping[str, str] = {
     "vantages.vps": "the VPS in front of the cluster; --ssh=USER@HOST finds it",
     "vantages.internet": "any machine with ssh outside your network, but not the VPS",
     "vps": "--ssh=USER@HOST finds it",
-    "acme.production.roots": "needed if this authority is not a public one",
+    "acme.production.roots": "needed if the CA is private",
     "acme.staging.roots": "needed to verify certificates of the staging environment",
     "dns.parent_server": "one of the name servers of the parent zone",
     "registry.mirrored": "the registry mirrors of the nodes; --talosconfig or --repository finds them",
@@ -35,24 +35,24 @@ PLACES: Mapping[str, str] = {
     "repository": "--repository=DIR",
     "vips.api": "the address in the kubeconfig is not a VIP",
 }
-"""Where to look for what the cluster does not say; without an entry, the explanation of the key."""
+"""Hints for values that were not discovered. Keys without a hint use their reference description."""
 _LONGEST = 118
 _MOST_OTHERS = 20
 _HEAD = """\
-# Drafted from the running cluster by `clusterspec init`. Nothing proves the values with "check this". Those
-# that are comments count once you remove their "#".
+# Drafted from the running cluster by `clusterspec init`. Values marked "check this" are unconfirmed.
+# Commented-out values take effect once you remove the "#".
 # inventories/README.md explains every key."""
 
 
 class Document:
-    """The text of a draft. refused: why the loader refused a value, by key; it becomes a comment."""
+    """Renders a draft. `refused` maps keys to validation errors, which are written as comments."""
 
     def __init__(self, facts: Mapping[str, Fact], refused: Mapping[str, str]) -> None:
         self._facts = facts
         self._refused = {key: one_line(why) for key, why in refused.items()}
 
     def text(self) -> str:
-        """Return the whole document, without the part that no cluster knows."""
+        """Render all sections that can be discovered from a cluster."""
         lines = [_HEAD, "schema = 1", ""]
         for name, key in keys(Inventory).items():
             if name in {"schema", "patience", "capabilities", "power"}:
@@ -88,7 +88,7 @@ class Document:
                 yield from (f"# [{key}]: not found. Where to look: {where}.", "")
 
     def _table(self, place: str, hint: Any, *, required: bool) -> list[str]:
-        """Return one table; an optional one that is not complete is a comment as a whole."""
+        """Render one table. An incomplete optional table is commented out entirely."""
         table, known = bare(hint), any(key.startswith(f"{place}.") for key in self._facts)
         if not known and place in self._refused:
             return [f"# [{place}]: {self._refused[place]}", ""]
@@ -122,7 +122,7 @@ class Document:
 
 
 def is_default(key: str, value: object) -> bool:
-    """Return whether a key has this value without being in the file."""
+    """Return whether the value is the key's default."""
     *place, name = key.split(".")
     table = bare(hint_at(tuple(place)))
     known = keys(table)[name] if place else keys(Inventory)[name]
@@ -143,7 +143,7 @@ def _line(name: str, fact: Fact) -> list[str]:
 
 
 def one_line(text: str) -> str:
-    """Return a text of the cluster so that it cannot end a comment."""
+    """Replace unprintable characters, so that text from the cluster cannot escape a TOML comment."""
     return "".join(each if each.isprintable() else " " for each in text)
 
 

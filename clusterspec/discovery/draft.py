@@ -88,11 +88,12 @@ class Sources:
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """A draft. missing: what the way to the cluster lacks; only with that, the loader refuses the file.
+    """A drafted inventory and its summary.
 
-    found, guessed: how many keys it has, and how many of them to check. notes: sources that did not answer.
-    out_of_reach: the places and programs that the workstation lacks. unsupported: what the cluster runs, and no table
-    describes. incomplete: the sections of which only a part was found, so that they are comments.
+    missing: errors in the cluster access settings; the draft is valid if there are none. found, guessed: the number
+    of keys, and how many need review. notes: sources that could not be read. out_of_reach: endpoints and programs
+    that are unavailable on the workstation. unsupported: detected products that no table describes. incomplete:
+    partly discovered sections, which are commented out.
     """
 
     text: str
@@ -109,7 +110,7 @@ def draft(sources: Sources) -> Draft:
     """Draft an inventory, in about ten seconds; with a repository, a minute.
 
     Raises:
-        Problem: the kubeconfig is none.
+        Problem: the kubeconfig is invalid.
         CannotObserve: the API does not answer.
 
     """
@@ -126,7 +127,7 @@ def draft(sources: Sources) -> Draft:
 
 
 def facts_of(sources: Sources, cluster: Cluster, notes: list[str]) -> list[Fact]:
-    """Return the facts of all sources, and add to the notes those that did not answer."""
+    """Collect facts from all sources, and append a note for each source that fails."""
     known = Known.of(cluster)
     notes += [f"not readable: {kind} ({why})" for kind, why in cluster.snapshot.unread.items()]
     facts = [*given(sources, cluster)]
@@ -138,10 +139,10 @@ def facts_of(sources: Sources, cluster: Cluster, notes: list[str]) -> list[Fact]
 
 
 def given(sources: Sources, cluster: Cluster) -> Iterator[Fact]:
-    """What the options and the kubeconfig say."""
+    """Yield the facts that come from the command-line options and the kubeconfig."""
     yield Fact("cluster.name", kubeconfig.cluster_name(sources.kubeconfig), "the kubeconfig")
     yield Fact("cluster.provider", "existing")
-    yield Fact("cluster.conventions", False, "true only if this cluster is the roadmap's platform")  # noqa: FBT003
+    yield Fact("cluster.conventions", False, "true only if this cluster is the reference platform")  # noqa: FBT003
     yield Fact("cluster.kubernetes_version", cluster.version, "the API server")
     if cluster.identity:
         yield Fact("cluster.identity", cluster.identity, "the UID of the namespace kube-system")
@@ -163,14 +164,14 @@ def _access(path: Path) -> Iterator[Fact]:
     if len(access.files) == 1 and access.files[0].is_file():
         yield Fact(f"credentials.{_KUBECONFIG}.file", str(access.files[0].absolute()))
     else:
-        yield Fact(f"credentials.{_KUBECONFIG}.environment", kubeconfig.VARIABLE, "it is not one file")
+        yield Fact(f"credentials.{_KUBECONFIG}.environment", kubeconfig.VARIABLE, "the kubeconfig is not a single file")
 
 
 Look = Callable[[], Iterable[Fact]]
 
 
 def _looks(sources: Sources, known: Known) -> Iterator[Look]:
-    """What takes time, and is done in parallel."""
+    """Yield the slow discovery tasks, which run in parallel."""
     yield partial(names.of_zone, known, sources.workstation)
     yield partial(logins.of_logins, known, sources.workstation)
     workstation = reach.Workstation(sources.workstation, sources.kubeconfig, sources.talosconfig)
@@ -191,7 +192,7 @@ def _looks(sources: Sources, known: Known) -> Iterator[Look]:
 
 
 def _collected(look: Look) -> tuple[list[Fact], list[str]]:
-    """Return the facts of a source, and why it ended early. An odd object costs only its own part."""
+    """Run a discovery task and return its facts and errors. A malformed object stops only this task."""
     found = list[Fact]()
     try:
         found.extend(look())
@@ -200,7 +201,7 @@ def _collected(look: Look) -> tuple[list[Fact], list[str]]:
     except (AttributeError, LookupError, TypeError, ValueError) as error:
         finder = getattr(look, "func", look)
         # The text of the error may quote a setting.
-        return found, [f"{finder.__name__} met an object that it cannot read ({type(error).__name__})"]
+        return found, [f"{finder.__name__} could not parse an object ({type(error).__name__})"]
     return found, []
 
 
@@ -215,7 +216,7 @@ def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Dra
     while True:
         text = f"{Document(chosen, refused).text()}\n{_rest(chosen)}"
         wrong = _errors(text, path)
-        # Whole tables go only when no single key is to blame.
+        # Drop a whole table only if the error cannot be attributed to a single key.
         blamed = {key: why for key, why in wrong.items() if key in chosen} or {
             table: f"{key}: {why}" for key, why in wrong.items() if (table := _table_of(key, why, chosen))
         }
@@ -234,7 +235,7 @@ def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Dra
 
 
 def _best(facts: Iterable[Fact]) -> dict[str, Fact]:
-    """Return the first of the most certain facts of each key, with the values of those that are as certain."""
+    """Choose the most certain fact for each key, and record ties as alternatives."""
     chosen = dict[str, Fact]()
     for fact in sorted(facts, key=lambda one: one.doubt):
         first = chosen.setdefault(fact.key, fact)
@@ -244,7 +245,7 @@ def _best(facts: Iterable[Fact]) -> dict[str, Fact]:
 
 
 def _table_of(key: str, why: str, chosen: Iterable[str]) -> str:
-    """Return the optional table without which an error goes: the one that needs the key, or the nearest around it."""
+    """Return the optional table to drop to resolve an error: one that requires or contains the key."""
     words = key.partition("[")[0].split(".")
     around = (".".join(words[:length]) for length in range(len(words), 0, -1))
     tables = (*re.findall(r"which \[(\w+)\] needs", why), *around)
@@ -258,7 +259,7 @@ def _within(key: str, table: str) -> bool:
 
 
 def _errors(text: str, path: Path) -> dict[str, str]:
-    """Return what the loader refuses, by key."""
+    """Return the draft's validation errors by key."""
     try:
         checked(tomllib.loads(text), path)
     except InventoryErrors as errors:
@@ -267,17 +268,17 @@ def _errors(text: str, path: Path) -> dict[str, str]:
 
 
 def _unseen(chosen: Mapping[str, Fact]) -> Iterator[Fact]:
-    """The example's images, as far as the registry caches theirs."""
+    """Suggest the example inventory's test images whose registries are mirrored."""
     if "registry.mirrored" in chosen:
         images: list[str] = tomllib.loads(EXAMPLE.read_text(encoding="utf-8"))["registry"]["unseen"]
         mirrored = cast("list[str]", chosen["registry.mirrored"].value)
         if found := [one for one in images if one.partition("/")[0] in mirrored]:
-            yield Fact("registry.unseen", found, "the example's; not in the registry yet?", guess=True)
+            yield Fact("registry.unseen", found, "example images; they must not be in the registry yet", guess=True)
 
 
 def _rest(chosen: Mapping[str, Fact]) -> str:
-    """The part of the example that no cluster knows: what the suite may do, and its nights."""
+    """Return the example inventory's text on capabilities and nightly runs, which cannot be discovered."""
     text = EXAMPLE.read_text(encoding="utf-8")
-    rest = text[text.index("# What else the suite may do") : text.index("\n# The layers of the checkout")]
+    rest = text[text.index("# Disruptive actions, such as") : text.index("\n# The layers of the checkout")]
     # Only a DNS zone needs the long deadline. Without the table, users can append their own [nightly].
     return rest if any(_within(key, "dns") for key in chosen) else rest[: rest.index("\n[nightly]") + 1]

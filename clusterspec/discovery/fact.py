@@ -1,4 +1,4 @@
-"""One value of the draft."""
+"""A discovered inventory value, with its source and certainty."""
 
 from __future__ import annotations
 
@@ -9,12 +9,11 @@ from typing import cast
 
 @dataclass(frozen=True, slots=True)
 class Fact:
-    """A value for one key of the inventory. Of the facts for a key, the first of the most certain ones counts.
+    """A candidate value for an inventory key. The most certain fact wins; on a tie, the first.
 
-    key: "vips.dns"; for a list of tables the list: "nodes". value: as TOML has it.
-    source: where it was read, for the reader of the draft. guess: nothing in the cluster says so;
-    it is written as a comment, so that no scenario judges it. assumed: it is likely enough to count, but not seen.
-    others: what had as good a claim.
+    key: a dotted key such as "vips.dns", or a list of tables such as "nodes". value: the TOML value. source: where
+    the value was read, shown in the draft. guess: the value has no evidence and is commented out, so no scenario
+    checks it. assumed: the value was not observed but is likely enough to use. others: equally likely values.
     """
 
     key: str
@@ -31,17 +30,17 @@ class Fact:
 
     @property
     def is_to_check(self) -> bool:
-        """Whether the owner must look at it."""
+        """Whether the user should review the value."""
         return self.guess or self.assumed or bool(self.others)
 
     def tied_with(self, values: Iterable[object]) -> Fact:
-        """Return the same with those of these values that differ from its own."""
+        """Return a copy that lists the differing values as alternatives."""
         different = (_shown(value) for value in values if _shown(value) != _shown(self.value))
         return replace(self, others=tuple(dict.fromkeys((*self.others, *different))))
 
 
 def first_of(key: str, candidates: Iterable[tuple[object, str]]) -> Iterator[Fact]:
-    """Yield the first of equally good values, each of which has its source; nothing without any."""
+    """Yield a fact for the first (value, source) pair, if any, with the rest as alternatives."""
     found = list(candidates)
     for value, source in found[:1]:
         yield Fact(key, value, source).tied_with(other for other, _ in found)

@@ -1,4 +1,4 @@
-"""The VPS in front of the cluster, by one command over ssh that only reads."""
+"""Discover the VPS in front of the cluster with one read-only SSH command."""
 
 from __future__ import annotations
 
@@ -42,13 +42,13 @@ def of_vps(vps: Vantage, domain: str) -> Iterator[Fact]:
 def read(text: str, domain: str) -> Iterator[Fact]:
     """Read the output of the script."""
     said = _sections(text)
-    yield Fact("vps.services", "systemd" if said["init"] == ["systemd"] else "s6", "its process 1")
+    yield Fact("vps.services", "systemd" if said["init"] == ["systemd"] else "s6", "PID 1 on the VPS")
     found = [IPv4Address(each) for line in said["addresses"] for each in re.findall(r"inet ([\d.]+)", line)]
     for address in found:
         if address in _TAILNET:
-            yield Fact("vantages.vps.tailnet_address", str(address), "its interfaces")
+            yield Fact("vantages.vps.tailnet_address", str(address), "the VPS network interfaces")
         elif address.is_global:
-            yield Fact("vantages.vps.address", str(address), "its interfaces")
+            yield Fact("vantages.vps.address", str(address), "the VPS network interfaces")
     units = dict(line.split(" ", 1) for line in said["units"] if " " in line)
     for key, port in _PORTS.items():
         for line in said["listeners"]:
@@ -60,7 +60,7 @@ def read(text: str, domain: str) -> Iterator[Fact]:
     if own := sorted(name for name in names if not f".{name}".endswith(f".{domain}")):
         yield Fact("vps.own_sites", own, "nginx' server names")
     for port in said["metrics"][:1]:
-        yield Fact("vps.metrics_port", int(port), "its pdns.conf")
+        yield Fact("vps.metrics_port", int(port), "pdns.conf on the VPS")
 
 
 def _sections(text: str) -> Mapping[str, list[str]]:

@@ -1,4 +1,4 @@
-"""Flux: the platform's GitRepository, the root Kustomization, and the login at the Git server."""
+"""Discover Flux: the platform's GitRepository, the root Kustomization and the Git credentials."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.kube.fields import place
 from clusterspec.kube.flux import OWNER, branch
 
 _LOGIN = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "git-token"}
-"""The credentials of an inventory by the key in Flux' Secret."""
+"""Maps the keys of Flux's Git Secret to inventory credential names."""
 
 
 def of_flux(known: Known) -> Iterator[Fact]:
@@ -44,12 +44,12 @@ def _roots(known: Known) -> list[tuple[JsonObject, JsonObject]]:
 
 
 def _applies_itself(root: JsonObject) -> bool:
-    """One that was applied by hand has no owner at all."""
+    """Return whether a root Kustomization manages itself. A manually applied one has no owner label."""
     return OWNER in part(root, "metadata", "labels")
 
 
 def _is_root(kustomization: JsonObject) -> bool:
-    """Tell whether no other Kustomization creates it."""
+    """Return whether no other Kustomization manages this one."""
     owner = part(kustomization, "metadata", "labels").get(OWNER)
     return owner in {None, place(kustomization)[1]}
 

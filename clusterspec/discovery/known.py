@@ -1,4 +1,4 @@
-"""What the finders of facts share: the cluster as it was read, and its products."""
+"""The shared input of the discovery functions: a cluster snapshot and the products detected in it."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.kube.objects import Objects
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """A cluster that was read. products: the workload of each product by name (see `products.PRODUCTS`)."""
+    """A cluster and its detected products. `products` maps names in `PRODUCTS` to workloads."""
 
     cluster: Cluster
     products: dict[str, Workload]
@@ -51,8 +51,8 @@ class Known:
         return values(settings(self.cluster, workload), pattern) if workload else ()
 
     def host(self, product: str) -> str:
-        """Return the host name of a product: the first that is below its zone, not the zone itself; "" without one."""
-        # Matrix also has an Ingress for the zone's own name, for its federation.
+        """Return a product's hostname, preferring a subdomain to the zone apex; "" if it has none."""
+        # Matrix also has an Ingress at the zone apex, for federation.
         return max(self.hosts(product), key=lambda host: host.count("."), default="")
 
     def hosts(self, product: str) -> tuple[str, ...]:

@@ -1,4 +1,4 @@
-"""Where the login of a known application starts, if no link of its pages leads there."""
+"""SSO entry paths of known applications whose pages have no login link to follow."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from clusterspec.discovery.known import Known
 from clusterspec.kube.objects import Objects
 
 _BY_A_SCRIPT = ("grafana", "harbor")
-"""Gitea has a link, and Vault needs a POST."""
+"""Applications that start SSO from JavaScript. Gitea has a link, and Vault needs a POST."""
 _OF_MATRIX = "/_matrix/client/v3/login/sso/redirect"
-"""Without the id of a provider, a homeserver takes its only one."""
+"""Without a provider ID, a homeserver redirects to its only provider."""
 
 
 def by_host(snapshot: Objects) -> dict[str, tuple[str, ...]]:
-    """Return the paths. An application without single sign-on has no login there."""
+    """Return the SSO entry paths by host. The paths lead to a login only if SSO is configured."""
     known = Known.of(Cluster(snapshot))
     starts = {known.host(name): APPLICATIONS[name].sign_in.start for name in _BY_A_SCRIPT}
     matrix = known.host("matrix")

@@ -1,7 +1,7 @@
-"""The identity provider, and the applications that sign users in at it.
+"""Discover the identity provider and its OIDC clients.
 
-Three sources, the best first: the application itself, which redirects to the provider when a login starts; its
-settings; and how the application is usually configured. No user signs in, and no secret is sent.
+The sources, best first, are the application's login redirect, its settings, and its typical configuration. No user
+signs in, and no secret is sent.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 
 _SCOPES = ("openid", "email", "profile")
-"""The group that the examples use."""
+"""The scopes to suggest if an application's own cannot be discovered."""
 _REALM = re.compile(r"/realms/[^/\s\"']+")
 _TIMEOUT = 5.0
 
@@ -42,10 +42,10 @@ _NOTHING: tuple[tuple[str, ...], str] = ((), "")
 
 @dataclass(frozen=True, slots=True)
 class Login:
-    """How a login at an application begins.
+    """The start of an application's login flow.
 
-    client_id, login_start, redirect_uri, role: as usual for the application. said: by its settings.
-    started: the request to which it redirects; None if it did not answer.
+    client_id, login_start, redirect_uri, role: the application's typical values. said: the values in its settings.
+    started: the authorization request that it redirects to, or None if it did not respond.
     """
 
     client_id: str
@@ -57,7 +57,7 @@ class Login:
 
 
 def of_logins(known: Known, workstation: Vantage) -> Iterator[Fact]:
-    """Sign-in at any provider; and of a known one, its table and its relying parties."""
+    """Yield `[sign_in]` for any provider, and `[identity]` and `[relying_parties]` for a supported one."""
     signing = list(of_sign_in(known, workstation))
     yield from signing
     if not known.hosts(known.provider):
@@ -173,9 +173,9 @@ def _offered(known: Known, place: Vantage, host: str) -> str:
 
 
 def _roots(known: Known) -> Iterator[Path | None]:
-    """Yield the authorities to trust: those of this machine, then those that programs in the cluster trust.
+    """Yield the CA bundles to try: this machine's trust store, then the cluster's bundles.
 
-    The latter have the root certificate of a staging environment, and of a private authority.
+    The cluster's bundles include the roots of ACME staging environments and private CAs.
     """
     yield None
     if content := "\n".join(dict.fromkeys(text for _, _, text in trusted(known))):

@@ -1,6 +1,6 @@
-"""What only machines know: their network and its router; by talosctl also their resolvers and mirrors.
+"""Discover the node network and gateway, and with talosctl the DNS resolvers and registry mirrors.
 
-The output of talosctl is that of Talos 1.9: `pkg/machinery/resources/network`, `cmd/talosctl/cmd/talos/output`.
+The output format follows Talos 1.9: `pkg/machinery/resources/network`, `cmd/talosctl/cmd/talos/output`.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _REGISTRY = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
 
 
 def of_workstation(workstation: Vantage, node: str) -> Iterator[Fact]:
-    """The node network and its router, if this machine is on that network. node: the address of one."""
+    """Yield the node network and gateway, if this machine shares a network with the address `node`."""
     try:
         done = workstation.run(["ip", "-4", "-json", "route"], timeout=_TIMEOUT)
     except CannotObserve:  # not every workstation has iproute2
@@ -38,7 +38,10 @@ def of_workstation(workstation: Vantage, node: str) -> Iterator[Fact]:
 
 
 def of_machines(workstation: Vantage, talosconfig: Path, node: str) -> Iterator[Fact]:
-    """The settings of one node, which stands for all. node: its address. Raises CannotObserve without an answer."""
+    """Yield the settings of the Talos node at the address `node`, assuming that all nodes are alike.
+
+    Raises CannotObserve if the node does not respond.
+    """
     source = f"talosctl, at {node}"
     yield Fact("credentials.talosconfig.file", str(talosconfig.absolute()))
     for one in parsed(_asked(workstation, talosconfig, node, "get", "resolvers", "-o", "json")):
@@ -62,7 +65,7 @@ def of_machines(workstation: Vantage, talosconfig: Path, node: str) -> Iterator[
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """A route. target: a network or an address, "" for the default route. gateway: "" on the interface's network."""
+    """An IP route. `target` is "" for the default route; `gateway` is "" for a directly connected one."""
 
     target: str
     gateway: str = ""
@@ -85,7 +88,7 @@ def of_routes(routes: Iterable[Route], node: str, source: str) -> Iterator[Fact]
 
 
 def parsed_list(text: str) -> list[JsonObject]:
-    """Return the JSON objects of a list; empty for any other text."""
+    """Parse a JSON array of objects. Return an empty list for any other text."""
     try:
         return listed(json.loads(text))
     except ValueError:
@@ -93,7 +96,7 @@ def parsed_list(text: str) -> list[JsonObject]:
 
 
 def parsed(text: str) -> list[JsonObject]:
-    """Return the JSON objects that follow each other in a text."""
+    """Parse a stream of concatenated JSON objects."""
     decoder, found, at = json.JSONDecoder(), list[Any](), 0
     while at < len(text.rstrip()):
         at += len(text[at:]) - len(text[at:].lstrip())

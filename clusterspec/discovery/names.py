@@ -1,4 +1,4 @@
-"""The cluster's zone, its name servers and timers by DNS, and the certificates of its host names."""
+"""Discover the cluster's DNS zone, name servers, SOA timers and certificate issuers."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def zone(known: Known) -> str:
 
 
 def _zones(known: Known) -> Iterator[str]:
-    """Yield those that external-dns names, or else those of cert-manager's solvers."""
+    """Yield the external-dns domain filters, or else the zones of cert-manager's solvers."""
     filters = known.settings("external-dns", "--domain-filter")
     solved = (
         str(name)
@@ -45,11 +45,11 @@ def _zones(known: Known) -> Iterator[str]:
 
 
 def _common(known: Known) -> str:
-    """Return the longest name above all published hosts; "" without any, or if they share only a top-level domain."""
+    """Return the longest common parent domain of all published hosts; "" if it is only a TLD or none."""
     hosts = [name.split(".")[::-1] for name in known.published]
     if not hosts:
         return ""
-    # All that the first and the last in alphabetical order share, the others between them share too.
+    # The common prefix of the first and last items in sort order is common to all items.
     shared = [
         one
         for one, _ in takewhile(lambda pair: pair[0] == pair[1], zip(min(hosts), max(hosts), strict=False))
@@ -94,7 +94,7 @@ def resolvers(known: Known) -> tuple[str, ...]:
 
 
 def of_resolvers(known: Known) -> Iterator[Fact]:
-    """The resolvers of the nodes, as far as a Pod shows them."""
+    """Guess the nodes' DNS resolvers from cert-manager's settings."""
     if found := resolvers(known):
         yield Fact("node.resolvers", list(found), "cert-manager's --dns01-recursive-nameservers", guess=True)
 
@@ -116,13 +116,13 @@ def _own_resolvers() -> Iterator[str]:
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """Queries to several name servers; the first that has such records answers."""
+    """Queries several name servers in order, and uses the first that returns records."""
 
     vantage: Vantage
     servers: tuple[str, ...]
 
     def records(self, name: str, kind: str) -> tuple[tuple[str, ...], str]:
-        """Return the data of the records of a name, without the last dot, and their source; nothing without any."""
+        """Return a name's record values, without trailing dots, and a description of their source."""
         for server in self.servers:
             found = dns.query(self.vantage, server, name, kind, timeout=_TIMEOUT)
             if isinstance(found, Answer) and (data := found.data(kind)):
@@ -151,7 +151,7 @@ class Asked:
                 yield from (Fact("dns.parent_server", one, source) for one in addresses[:1])
                 return
             above = above.partition(".")[2]
-        yield Fact("dns.parent", zone.partition(".")[2], "the name above the zone", guess=True)
+        yield Fact("dns.parent", zone.partition(".")[2], "the zone's parent domain", guess=True)
 
 
 def _duration(seconds: int) -> str:
@@ -160,7 +160,7 @@ def _duration(seconds: int) -> str:
 
 
 def of_certificates(known: Known) -> Iterator[Fact]:
-    """The ClusterIssuer of the Ingresses, its ACME environment, and the internal authority."""
+    """The ClusterIssuer of the Ingresses, its ACME environment, and the internal CA."""
     issuers = {place(one)[1]: part(one, "spec") for one in known.snapshot.all("ClusterIssuer")}
     named = [
         str(part(one, "metadata", "annotations").get("cert-manager.io/cluster-issuer", ""))

@@ -1,4 +1,4 @@
-"""The nodes, the networks, the virtual IP addresses and the address pools."""
+"""Discover nodes, networks, VIPs and MetalLB address pools."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ _USUAL = (24, 16, 12, 8)
 _OPTIONS = {"--cluster-cidr": "pod_network", "--service-cluster-ip-range": "service_network"}
 """Options of the control plane's static pods."""
 _IPV4 = r'"?(?:[0-9a-fA-F:]+/\d+, ?)?(\d+\.[\d./]+)'
-"""A network; with dual stack, that of IPv6 may come first."""
+"""Captures an IPv4 CIDR, which may follow an IPv6 CIDR on a dual-stack cluster."""
 _PATTERNS = {
     "pod_network": re.compile(rf"(?:podSubnet|clusterCIDR|native-routing-cidr|pool-ipv4-cidr)\"?: {_IPV4}"),
     "service_network": re.compile(f"serviceSubnet: {_IPV4}"),
@@ -84,7 +84,7 @@ def nodes(known: Known) -> Iterator[Fact]:
 
 
 def runs_talos(known: Known) -> bool:
-    """Return whether every node does."""
+    """Return whether every node runs Talos."""
     return 0 < len(talos_nodes(known)) == len(known.snapshot.all("Node"))
 
 
@@ -94,13 +94,13 @@ def talos_nodes(known: Known) -> list[JsonObject]:
 
 
 def optional_nodes(known: Known) -> Iterator[Fact]:
-    """The workers that are silent now. Only their owner knows whether they are broken."""
+    """Suggest unreachable workers as optional nodes. Only the user knows whether they are broken."""
     workers = (node for node in _sorted(known) if not is_control_plane(node))
     if away := [place(node)[1] for node in workers if condition(node, "Ready").get("status") == "Unknown"]:
         yield Fact(
             "cluster.optional_nodes",
             away,
-            "they do not report now; may they be away, as laptops?",
+            "these nodes are unreachable; list them only if they may be offline, like laptops",
             guess=True,
         )
 
@@ -110,7 +110,7 @@ def _system(node: JsonObject) -> str:
 
 
 def pools(known: Known) -> Iterator[Fact]:
-    """MetalLB's address pools, as far as they have IPv4 addresses."""
+    """Yield the MetalLB address pools that have IPv4 addresses."""
     found = sorted(known.snapshot.all("IPAddressPool"), key=place)
     tables = [
         {
@@ -150,9 +150,9 @@ def vips(known: Known) -> Iterator[Fact]:
 
 
 def ranges(known: Known) -> Iterator[Fact]:
-    """The networks of the machines, the pods and the Services.
+    """Yield the node, pod and Service networks.
 
-    The ranges of the nodes do not tell that of the pods, whose capacity would then be judged by a guess.
+    The pod network is not inferred from per-node CIDRs, because capacity checks would then rely on a guess.
     """
     cluster = known.cluster
     machines = [IPv4Address(address_of(one)) for one in cluster.snapshot.all("Node") if address_of(one)]
@@ -166,7 +166,7 @@ def ranges(known: Known) -> Iterator[Fact]:
 
 
 def _has_the_pods(known: Known, fact: Fact) -> bool:
-    """Calico, Cilium and the plugins of clouds may ignore the pod network that the control plane was given."""
+    """Check a pod CIDR against actual pod IPs: Calico, Cilium and cloud CNI plugins may ignore it."""
     if fact.key != "cluster.pod_network":
         return True
     running = (pod for pod in known.snapshot.all("Pod") if not part(pod, "spec").get("hostNetwork"))

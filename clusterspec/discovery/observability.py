@@ -1,4 +1,4 @@
-"""The Services for metrics, alerts, logs, traces and dashboards. Consent to test alerts is never drafted."""
+"""Discover the Services for metrics, alerts, logs, traces and dashboards. Never enables test alerts."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _LIVENESS = re.compile(r"alert: *(\w+)\s+expr:(?:(?!alert:).)*prober_probe_total
 
 @dataclass(frozen=True, slots=True)
 class _Served:
-    """A workload, and the port of the Service that leads to it. others: the Services of workloads just as likely."""
+    """A workload with its Service and port. `others` lists the Services of equally likely workloads."""
 
     known: Known
     workload: Workload
@@ -57,7 +57,7 @@ class _Served:
 
 
 def of_metrics(known: Known) -> Iterator[Fact]:
-    """Prometheus."""
+    """Yield the `[metrics]` settings for Prometheus."""
     if prometheus := _served(known, "prometheus"):
         yield from prometheus.facts("metrics")
         yield from prometheus.setting("metrics.path", r"web\.route-prefix")
@@ -65,7 +65,7 @@ def of_metrics(known: Known) -> Iterator[Fact]:
 
 
 def of_alerts(known: Known) -> Iterator[Fact]:
-    """Alertmanager, whatever sends it alerts."""
+    """Yield the `[alerts]` settings for Alertmanager, with or without Prometheus."""
     if (alertmanager := _served(known, "alertmanager")) is None:
         return
     yield from alertmanager.facts("alerts")
@@ -104,7 +104,7 @@ def of_logs(known: Known) -> Iterator[Fact]:
 
 
 def of_traces(known: Known) -> Iterator[Fact]:
-    """The trace store, and the Service for OTLP: a collector before the store, if there is one."""
+    """Yield the trace store and the OTLP Service, preferring a separate collector to the store itself."""
     jaeger = _served(known, "jaeger")
     store = jaeger or _served(known, "tempo")
     accepting = [
@@ -125,7 +125,7 @@ def of_traces(known: Known) -> Iterator[Fact]:
 
 
 def of_dashboards(known: Known) -> Iterator[Fact]:
-    """Grafana."""
+    """Yield the `[dashboards]` settings for Grafana."""
     if grafana := _served(known, "grafana"):
         yield from grafana.facts("dashboards")
         yield from grafana.setting("dashboards.administrator", "GF_SECURITY_ADMIN_USER")

@@ -1,4 +1,4 @@
-"""The services of the platform: namespaces, host names, and the settings that scenarios need."""
+"""Discover the platform's services: namespaces, hostnames and the settings that scenarios need."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _SNAPSHOTS: Mapping[str, str] = {"etcd": "etcdctl.*snapshot save", "vault": "raf
 _METRICS_API = "metrics.k8s.io"
 _DAILY = re.compile(r"@(daily|midnight|hourly)|.*(\s+[*?]){3}")
 _WEBSITES: Mapping[str, str] = {"vectorim/element-web": "element", "firecrawl/firecrawl": "firecrawl"}
-"""The name in the inventory, by the image."""
+"""Maps image names to inventory service names."""
 
 
 def of_services(known: Known) -> Iterator[Fact]:
@@ -34,7 +34,7 @@ def of_services(known: Known) -> Iterator[Fact]:
     for service, (product, workload) in found.items():
         others = tuple(map(str, alike[product][1:]))
         yield Fact(f"services.{service}.namespace", workload.namespace, str(workload), others=others)
-        # The host of an identity provider takes more than its routes: `provider_host`.
+        # Routes alone do not identify an identity provider's host; see `provider_host`.
         if service != "identity":
             yield from _host(known, service)
         if workload.name != service and workload.kind != "StatefulSet":
@@ -42,7 +42,7 @@ def of_services(known: Known) -> Iterator[Fact]:
     sites = list(_test_websites(known))
     for workload, host in sites[:1]:
         yield Fact("services.test-app.namespace", workload.namespace, str(workload))
-        source = "it is called a test"
+        source = "its name suggests a test website"
         yield Fact("services.test-app.host", host, source, assumed=True).tied_with(host for _, host in sites)
         yield Fact("services.test-app.workload", workload.name)
 
@@ -56,13 +56,13 @@ def _host(known: Known, service: str) -> Iterator[Fact]:
 
 
 def _serves_its_api(known: Known, product: str) -> bool:
-    """metrics-server is optional, and is no part of the cluster until its API is registered."""
+    """Return False for metrics-server while its API is unregistered, and True for all other products."""
     groups = known.cluster.groups
     return groups is None or product != "metrics-server" or _METRICS_API in groups
 
 
 def of_websites(known: Known) -> Iterator[Fact]:
-    """Websites that come with a product, or without a label that tells them from its other workloads."""
+    """Yield websites that labels do not identify: Matrix federation, and those recognised by image."""
     matrix = known.products.get("matrix")
     for host in hosts_of(known.cluster, matrix) if matrix else ():
         if matrix and host != known.host("matrix"):
@@ -83,7 +83,7 @@ def _website(name: str, workload: Workload, host: str, *, public: bool) -> Itera
 
 
 def _test_websites(known: Known) -> Iterator[tuple[Workload, str]]:
-    """Yield the websites that are no known product, and are called a test, with their hosts."""
+    """Yield the workloads and hosts of websites that have "test" in a name and are not a known product."""
     products = {(one.namespace, one.name) for one in known.products.values()}
     for workload in known.workloads:
         hosts = hosts_of(known.cluster, workload)
@@ -113,7 +113,7 @@ def of_ingress(known: Known) -> Iterator[Fact]:
 
 
 def of_storage(known: Known) -> Iterator[Fact]:
-    """The default StorageClass. Of several, nothing says which one is meant."""
+    """Yield the default StorageClass, as a guess if there are several."""
     classes = map(storage.storage_class, known.snapshot.all("StorageClass"))
     defaults = [storage_class.name for storage_class in classes if storage_class.default]
     for name in defaults:

@@ -1,6 +1,6 @@
-"""What the products of the platform look like, so that they are found under any name and in any namespace.
+"""Detect the platform's products under any name and in any namespace.
 
-A workload counts as a product by the words of its labels, by its images, and least by its name.
+Labels weigh most, then images, then the workload's name.
 """
 
 from __future__ import annotations
@@ -14,10 +14,9 @@ from clusterspec.discovery.workloads import Workload
 
 @dataclass(frozen=True, slots=True)
 class Looks:
-    """What a product looks like.
+    """The traits that identify a product.
 
-    words: labels that its workload has, several ways to say it. images: ends of its image's name.
-    named: the usual names of its workload.
+    words: alternative sets of label values. images: image name suffixes. named: typical workload names.
     """
 
     words: tuple[frozenset[str], ...]
@@ -25,7 +24,7 @@ class Looks:
     named: tuple[str, ...] = ()
 
     def likeness(self, workload: Workload) -> int:
-        """Return how much a workload looks like it: 0 for not at all."""
+        """Score how well a workload matches the product; 0 means no match."""
         said = max((len(each) for each in self.words if each <= workload.words), default=0)
         runs = any(f"/{image}".endswith(f"/{end}") for image in workload.images for end in self.images)
         return 8 * said + 4 * runs + (workload.name in self.named)
@@ -63,17 +62,17 @@ PRODUCTS: Mapping[str, Looks] = {
     "harbor": _looks("harbor core", images=("goharbor/harbor-core",), named=("harbor-core",)),
     "matrix": _looks("synapse", "matrix-synapse", images=("synapse",)),
 }
-"""By the name of the service in the inventory; an identity provider by the name of the product."""
+"""Signatures by inventory service name. Identity providers are keyed by product name."""
 PROVIDERS = ("keycloak", "authentik")
 
 
 def recognised(workloads: Iterable[Workload]) -> dict[str, Workload]:
-    """Return the workload of each product that was found. A workload counts as the one that it looks most like."""
+    """Return the best-matching workload of each detected product."""
     return {name: found[0] for name, found in candidates(workloads).items()}
 
 
 def candidates(workloads: Iterable[Workload]) -> dict[str, list[Workload]]:
-    """As `recognised`, with all the workloads that look equally like a product."""
+    """Return each product's top-scoring workloads. A workload counts only for its best-matching product."""
     alike: dict[str, dict[int, list[Workload]]] = {}
     for workload in workloads:
         likeness = {name: looks.likeness(workload) for name, looks in PRODUCTS.items()}

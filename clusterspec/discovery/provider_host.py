@@ -1,4 +1,4 @@
-"""Which of the hosts that lead to an identity provider is its own. Its proxy also serves those of applications."""
+"""Distinguish an identity provider's own hostname from the application hosts that it proxies."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _ISSUER = re.compile(r"https://([\w.-]+)(?::\d+)?(?:/auth)?/(?:realms|applicatio
 
 
 def of_provider(known: Known, vantage: Vantage, targets: Collection[str]) -> Fact | None:
-    """Return its host; a guess if nothing decides between several. targets: where logins were seen to lead."""
+    """Return the provider's host, as a guess if ambiguous. `targets` are observed login redirect hosts."""
     hosts = [host for host in known.hosts(known.provider) if not _has_only_the_proxy(known, host)]
     if confirmed := [host for host in hosts if host in targets]:
         return Fact(KEY, confirmed[0], "logins lead there").tied_with(confirmed)

@@ -1,6 +1,6 @@
-"""What the workstation cannot reach or run, so that no scenario fails for the place from which it is run.
+"""Detect endpoints and programs that the workstation lacks, so that scenarios do not fail over them.
 
-Each place is asked once, as its scenarios would ask it, and all at the same time.
+Each endpoint is probed once, in parallel, in the same way as its scenarios would.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ class Workstation:
         return isinstance(tcp.connect(self.vantage, host, port, _SECONDS), tcp.Connected)
 
     def gets_api(self, address: str) -> bool:
-        """Return whether an API server there accepts the kubeconfig. One that is not ready is reached all the same."""
+        """Return whether the API server at this address accepts the kubeconfig, even if it is not ready."""
         outcome = api_health(self.vantage, self.kubeconfig, address, _SECONDS).outcome
         return isinstance(outcome, HttpStatus) and outcome.status not in _DENIED
 
@@ -79,16 +79,16 @@ class Workstation:
 
 
 def of_places(known: Known, workstation: Workstation) -> Iterator[Fact]:
-    """The places that do not answer. A node that is not Ready is not asked: it is a finding, and hides no port."""
+    """Yield the unreachable endpoints. NotReady nodes are skipped, so they do not look like a firewall."""
     tries = dict(_tries(known, workstation))
     closed: set[Place] = {
         name for name, works in at_once(lambda name: tries[name](), tries).items() if not works
     }
-    # On the nodes' network, a silent VIP or website is a failure of the cluster.
+    # If the node network is reachable, an unresponsive VIP or website is a cluster failure.
     if "kubelets" not in closed:
         closed -= {"ingress-vip", "websites"}
     if closed:
-        yield Fact(PLACES_KEY, sorted(closed), "no answer to this machine; remove what it should reach")
+        yield Fact(PLACES_KEY, sorted(closed), "unreachable from this machine; remove any that should be reachable")
 
 
 def _tries(known: Known, workstation: Workstation) -> Iterator[tuple[Place, Callable[[], bool]]]:
@@ -106,7 +106,7 @@ def _tries(known: Known, workstation: Workstation) -> Iterator[tuple[Place, Call
     for name, (ask, addresses) in direct.items():
         yield name, partial(_all_answer, ask, addresses)
     if names := [place(node)[1] for node in nodes]:
-        # One silent kubelet among others is a failure of the cluster. The right to nodes/proxy says nothing of exec.
+        # A single unresponsive kubelet is a cluster failure. RBAC for nodes/proxy says nothing about exec.
         yield "node-proxy", partial(_any_status, workstation, names, {HTTPStatus.OK})
         yield "pods", partial(_any_status, workstation, names, {HTTPStatus.OK, HTTPStatus.FORBIDDEN})
     if hosts := [name for name, host in known.published.items() if not host.is_wildcard][:_MOST_HOSTS]:
@@ -120,7 +120,7 @@ def _addresses(nodes: Iterable[JsonObject]) -> list[str]:
 
 
 def _all_answer(ask: Callable[[str], bool], addresses: Iterable[str]) -> bool:
-    """An address of loopback would lead to the workstation itself."""
+    """Return whether all addresses respond. Loopback does not count: it is the workstation itself."""
     answers = at_once(lambda address: not IPv4Address(address).is_loopback and ask(address), addresses)
     return all(answers.values())
 
@@ -153,7 +153,7 @@ def git_server(url: str) -> tuple[str, int] | None:
 
 
 def of_programs(known: Known, workstation: Workstation) -> Iterator[Fact]:
-    """The programs that are not installed; talosctl also if it cannot sign in, and Chromium without its extra."""
+    """Yield missing programs, including talosctl without access and Chromium without the browser extra."""
     tries: dict[Program, Callable[[], bool]] = {
         "certutil": partial(workstation.has, "certutil"),
         "chromium": lambda: (

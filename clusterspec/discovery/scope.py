@@ -1,4 +1,4 @@
-"""How much of a cluster a user may see."""
+"""Limit a check to the namespace that the user's RBAC permissions allow."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ T = TypeVar("T")
 def as_far_as_visible(
     take: Callable[[str], T], api: Api, config: Path, namespace: str, *, otherwise: str = ""
 ) -> tuple[T, list[str]]:
-    """Return what is taken of a namespace, "" for all, and what the user must know of that.
+    """Call `take` for a namespace ("" for all), and return its result with notes for the user.
 
-    take: begins with the pods, and raises CannotObserve if it may not list them. A user who may not see the whole
-    cluster gets the namespace `otherwise`, or else that of the context.
+    `take` must list pods first, and raise CannotObserve if that is forbidden. Without cluster-wide access, the scope
+    falls back to the namespace `otherwise`, or else to the namespace of the kubeconfig context.
 
     Raises:
         Problem: there is no such namespace, or the user may not see its pods.
@@ -44,19 +44,19 @@ def as_far_as_visible(
     except CannotObserve as error:
         if not is_forbidden(error):
             raise
-        change = "name a namespace that the user may read by --namespace, or another user by --context"
+        change = "choose a readable namespace with --namespace, or another user with --context"
         raise Problem(f"the namespace {namespace} is {error.because}", change) from error
 
 
 def visible(api: Api, config: Path, namespace: str) -> tuple[str, list[str]]:
-    """As `as_far_as_visible`, but return only the namespace: for a command that takes its snapshot later."""
+    """Return the readable namespace ("" for all) and notes, for commands that take a snapshot later."""
 
-    def enter(namespace: str) -> str:
+    def probe_access(namespace: str) -> str:
         within = f"/namespaces/{namespace}" if namespace else ""
         api.get("the pods", f"/api/v1{within}/pods?limit=1", metadata=True)
         return namespace
 
-    return as_far_as_visible(enter, api, config, namespace)
+    return as_far_as_visible(probe_access, api, config, namespace)
 
 
 def _is_absent(api: Api, namespace: str) -> bool:

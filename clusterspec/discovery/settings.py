@@ -1,6 +1,6 @@
 """The settings of a workload as names and values, whatever their format.
 
-They are in its environment, its arguments, the files of its ConfigMaps and the values of its HelmRelease. Secrets are
+Sources are the environment, its arguments, the files of its ConfigMaps and the values of its HelmRelease. Secrets are
 not read.
 """
 

@@ -1,7 +1,7 @@
-"""Any identity provider, by its discovery document, and the websites whose login leads there.
+"""Discover any OIDC provider by its discovery document, and the websites that use it.
 
-Three sources, the best first: where the logins of the published hosts lead; addresses of these hosts in the settings
-of workloads; and the only host that has a document at its root. No user signs in.
+The sources, best first, are the login redirects of published hosts, URLs of those hosts in workload settings, and the
+only host with a discovery document at its root. No user signs in.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _MOST_ISSUERS = 12
 
 
 def of_sign_in(known: Known, workstation: Vantage) -> Iterator[Fact]:
-    """The table [sign_in]. The hosts are asked as a run asks them, so that it can see what is drafted."""
+    """Yield `[sign_in]`. Hosts are probed as in a test run, so that a run can confirm the draft."""
     stranger = Stranger(workstation, None, frozenset(known.published), _TIMEOUT_SECONDS)
     found = list(at_once(stranger.entrance, entrances.addresses(known.published), most=_AT_ONCE).values())
     leading = [entrance for entrance in found if entrance.provider in known.published]
@@ -44,7 +44,7 @@ def of_sign_in(known: Known, workstation: Vantage) -> Iterator[Fact]:
 
 
 def _of_logins(stranger: Stranger, leading: list[Entrance]) -> Iterator[Fact]:
-    """The provider is the host to which most authorization requests go; without any, the most usual portal."""
+    """Choose the host that gets the most authorization requests, or else the most common login portal."""
     requesting = [entrance for entrance in leading if entrance.request] or leading
     votes = Counter(entrance.provider for entrance in requesting)
     provider, *equals = (host for host, number in votes.items() if number == max(votes.values()))
@@ -83,7 +83,7 @@ def _of_roots(stranger: Stranger, hosts: set[str]) -> list[Fact]:
 
 
 def _served(stranger: Stranger, candidates: Iterable[str]) -> dict[str, str]:
-    """Return the issuer of each candidate that is one."""
+    """Map each candidate URL that serves a valid discovery document to its issuer."""
     documents = at_once(lambda asked: issuers.described(stranger, asked).document, candidates, most=_AT_ONCE)
     return {asked: issuer for asked, document in documents.items() if (issuer := _issuer_of(document))}
 

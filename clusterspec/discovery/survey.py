@@ -19,12 +19,12 @@ from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster.kubeapi import Api
 
 _BRIEFLY = Waiting(within=3.0, every=1.5)
-"""A check says how the cluster is now: it waits only for what is about to pass."""
+"""A check reports the current state, so it waits only for momentary conditions."""
 
 
 @dataclass(frozen=True, slots=True)
 class Survey:
-    """namespace: the only one to look at; "" for all. notes: what the user must know of that."""
+    """A discovered inventory, the namespace to check ("" for all), and notes for the user about the scope."""
 
     inventory: Inventory
     namespace: str = ""
@@ -32,9 +32,9 @@ class Survey:
 
 
 def with_network(sources: Sources, api: Api, namespace: str = "", notes: Iterable[str] = ()) -> Survey:
-    """Find out what the cluster has, without a request for any Secret; also ask name servers and websites.
+    """Discover an inventory from the API, DNS and websites, without reading Secrets.
 
-    namespace: the only one that the user may see, so that nothing is found out. Raises CannotObserve.
+    If the user is limited to `namespace`, discovery is skipped. Raises CannotObserve.
     """
     notes = list(notes)
     cluster = Cluster.of(api, {} if namespace else KINDS)
@@ -43,7 +43,7 @@ def with_network(sources: Sources, api: Api, namespace: str = "", notes: Iterabl
 
 
 def of_snapshot(sources: Sources, snapshot: Objects, version: str) -> Inventory:
-    """Return what decides which of the scenarios with the tag ``@health`` apply. It sends no request."""
+    """Build the minimal inventory that selects the ``@health`` scenarios, without sending requests."""
     identity = part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
     cluster = Cluster(snapshot, version=version, identity=str(identity))
     found = draft.given(sources, cluster) if snapshot.namespace else _of_the_api(sources, Known.of(cluster))

@@ -1,4 +1,4 @@
-"""What a cluster runs, and no table of the inventory can describe."""
+"""Detect products that the cluster runs but no inventory table can describe."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ _IN_PLACE_OF: Mapping[str, str] = {
     "[metrics] describes only Prometheus": "cortex mimir thanos victoria-metrics vmselect vmsingle",
     "[logs] describes only Loki and VictoriaLogs": "elasticsearch graylog openobserve opensearch",
     "[traces] describes only Jaeger and Tempo": "victoria-traces zipkin",
-    "[gitops] describes only Flux; its objects are judged": "argocd fleet-agent",
+    "[gitops] describes only Flux; its objects are still checked": "argocd fleet-agent",
     "[identity] describes only Keycloak and authentik; [sign_in] takes any provider": (
         "authelia dex kanidm pocket-id zitadel"
     ),
-    "of Git servers, only Gitea has scenarios": "forgejo gitlab-ce gitlab-webservice-ce gogs",
+    "Gitea is the only Git server with scenarios": "forgejo gitlab-ce gitlab-webservice-ce gogs",
     "[registry] describes only Harbor and Distribution": "spegel zot zot-linux-amd64 zot-linux-arm64",
     "[dns] describes only PowerDNS": "bind9 k8s_gateway knot technitium",
     "[[pools]] describes only MetalLB": "kube-vip-cloud-provider purelb",
 }
-"""Programs that do the job of a supported one, by their image or label."""
+"""Image names or labels of alternatives to supported products, by explanation."""
 
 
 def seen(known: Known) -> Iterator[str]:
-    """Yield a line for each, and one for the websites of all other programs."""
+    """Yield a line for each unsupported product, and one for the websites of all other applications."""
     explained = set(known.products.values())
     for why, programs in _IN_PLACE_OF.items():
         for program in programs.split():
@@ -38,4 +38,4 @@ def seen(known: Known) -> Iterator[str]:
         yield f"Talos on {len(talos)} of {len(every)} nodes: its scenarios need it on every node"
     others = (workload for workload in known.workloads if workload not in explained)
     if hosts := sorted({host for workload in others for host in hosts_of(known.cluster, workload)}):
-        yield f"the programs at {text.listed(hosts)}: they are judged as any website"
+        yield f"the applications at {text.listed(hosts)}: only the generic website checks apply"

@@ -18,8 +18,8 @@ _LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/component", "app", "comp
 class Workload:
     """A Deployment, StatefulSet or DaemonSet.
 
-    words: the values of its labels that say what it is. images: without registry and tag: "metallb/speaker".
-    labels: of its pods. body: the whole object.
+    words: the values of the identifying labels. images: names without registry and tag, such as "metallb/speaker".
+    labels: the pod labels. body: the full object.
     """
 
     kind: str
@@ -32,17 +32,17 @@ class Workload:
 
     @property
     def pod(self) -> JsonObject:
-        """The specification of its pods."""
+        """The pod template's spec."""
         return part(self.body, "spec", "template", "spec")
 
     @property
     def containers(self) -> list[JsonObject]:
-        """The containers of its pods; those that run only at the start come last."""
+        """The containers, followed by the init containers."""
         return [*parts(self.pod, "containers"), *parts(self.pod, "initContainers")]
 
     @property
     def names(self) -> frozenset[str]:
-        """What its labels and the ends of its images call it."""
+        """The identifying label values and the last segment of each image name."""
         return self.words | {image.rpartition("/")[2] for image in self.images}
 
     def __str__(self) -> str:
@@ -64,7 +64,7 @@ def services_of(cluster: Cluster, workload: Workload) -> Iterator[JsonObject]:
 
 
 def hosts_of(cluster: Cluster, workload: Workload) -> tuple[str, ...]:
-    """Return the host names that Ingresses and routes lead to the workload, without wildcards."""
+    """Return the non-wildcard hostnames that Ingresses and routes send to the workload."""
     services = {place(service) for service in services_of(cluster, workload)}
     return tuple(
         name
