@@ -22,18 +22,20 @@ def of_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
     Raises NotADirectoryError.
     """
     yield Fact("repository.path", str(root.absolute()))
-    found = read(root)
-    if named := sorted({registry for registry, _, _ in mirrors(found)}):
-        yield Fact("registry.mirrored", named, "the machines' mirrors in the repository")
-    for route in routes(found):
+    repository = read(root)
+    if registries := sorted({registry for registry, _, _ in mirrors(repository)}):
+        yield Fact("registry.mirrored", registries, "the machines' mirrors in the repository")
+    for route in routes(repository):
         if route.network is not None and within.subnet_of(route.network):
             yield Fact("routes.advertised", str(route.network), str(route.place))
-    yield from _resolvers(found)
+    yield from _discover_resolvers(repository)
 
 
-def _resolvers(repository: Repository) -> Iterator[Fact]:
+def _discover_resolvers(repository: Repository) -> Iterator[Fact]:
     """The resolvers in Talos' machine configuration."""
     for document in repository.documents:
-        found = [str(each) for each in get(document.body, "machine", "network", "nameservers", default=())]
-        if found and all(map(is_ipv4, found)):
-            yield Fact("node.resolvers", found, str(document.at("machine", "network", "nameservers")))
+        nameservers = [
+            str(address) for address in get(document.body, "machine", "network", "nameservers", default=())
+        ]
+        if nameservers and all(map(is_ipv4, nameservers)):
+            yield Fact("node.resolvers", nameservers, str(document.at("machine", "network", "nameservers")))

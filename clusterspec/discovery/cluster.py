@@ -57,14 +57,14 @@ class Cluster:
     def of(cls, api: Api, kinds: Mapping[str, Collection[str]] = KINDS) -> Cluster:
         """Read the cluster, except Secrets. Raises CannotObserve if connecting or authenticating fails."""
         version = str((api.get("the API server's version", "/version") or {}).get("gitVersion", ""))
-        identity, groups = _identity(api), frozenset(objects.versions(api))
+        identity, groups = _read_identity(api), frozenset(objects.versions(api))
         return cls(snapshots.take_what_is_served(api, kinds), api.server, version, identity, groups)
 
     @cached_property
     def published(self) -> Mapping[str, PublishedHost]:
         """The hosts of Ingresses and of routes, by name."""
-        kinds = (kind for of_group in routes.PLURALS.values() for kind in of_group)
-        return hosts.of_objects(item for kind in kinds for item in self.snapshot.all(kind))
+        kinds = (kind for group_kinds in routes.PLURALS.values() for kind in group_kinds)
+        return hosts.of_objects(route for kind in kinds for route in self.snapshot.all(kind))
 
     def configmap(self, namespace: str, name: str) -> Mapping[str, str]:
         """Return the data of a ConfigMap; empty if it does not exist."""
@@ -81,7 +81,7 @@ def with_keys_of_secrets(cluster: Cluster, api: Api) -> Cluster:
         return cluster
 
 
-def _identity(api: Api) -> str:
+def _read_identity(api: Api) -> str:
     """Return the UID of kube-system, or "" if the user may not read it."""
     try:
         return kubernetes.identity(api)

@@ -11,7 +11,7 @@ from clusterspec.discovery.workloads import Workload
 
 def of_cni(known: Known) -> Iterator[Fact]:
     """Yield Cilium's settings, or for Calico only that NetworkPolicies are enforced."""
-    if agent := _running(known, "cilium-agent"):
+    if agent := _find_workload_with_container(known, "cilium-agent"):
         settings = known.cluster.configmap(agent.namespace, "cilium-config")
         source = f"the ConfigMap {agent.namespace}/cilium-config"
         enforces = (
@@ -20,14 +20,18 @@ def of_cni(known: Known) -> Iterator[Fact]:
         yield Fact("cni.enforces_policies", enforces, source)
         yield Fact("cni.cilium.namespace", agent.namespace, str(agent))
         yield Fact("cni.cilium.agent", agent.name)
-        if operator := _running(known, "cilium-operator"):
+        if operator := _find_workload_with_container(known, "cilium-operator"):
             yield Fact("cni.cilium.operator", operator.name)
         replaces = settings.get("kube-proxy-replacement") in {"true", "strict"}
         yield Fact("cni.cilium.replaces_kube_proxy", replaces, source)
-    elif calico := _running(known, "calico-node"):
+    elif calico := _find_workload_with_container(known, "calico-node"):
         yield Fact("cni.enforces_policies", value=True, source=str(calico))
 
 
-def _running(known: Known, container: str) -> Workload | None:
-    found = (one for one in known.workloads if any(each.get("name") == container for each in one.containers))
-    return next(found, None)
+def _find_workload_with_container(known: Known, container: str) -> Workload | None:
+    matches = (
+        workload
+        for workload in known.workloads
+        if any(spec.get("name") == container for spec in workload.containers)
+    )
+    return next(matches, None)

@@ -56,92 +56,107 @@ CLIENT_SECRET = (
     (".*(oauth|oidc|client|sso).*/.*client_?secret", ".*(oauth|oidc|client|sso).*/secret"),
 )
 """The variable and Secret patterns for an application's OIDC client secret."""
-_NAMES = frozenset({"username", "admin-user"})
+_USERNAME_KEYS = frozenset({"username", "admin-user"})
 
 
 def of_credentials(known: Known) -> Iterator[Fact]:
     """The credentials that scenarios use."""
-    found = {name: reference for name, sought in SOUGHT.items() if (reference := _found(known, sought))}
-    for name, reference in (found | _tokens(known)).items():
-        yield _fact("identity-admin" if name == known.provider else name, reference)
+    references = {
+        name: reference for name, search in SOUGHT.items() if (reference := _find_credential(known, search))
+    }
+    for name, reference in (references | _find_tokens(known)).items():
+        yield _make_fact("identity-admin" if name == known.provider else name, reference)
     for name, application in APPLICATIONS.items():
         if reference := client_secret(known, name):
-            yield _fact(f"{name}-client", reference)
-        if application.administrator and application.credential in found:
-            yield from _administrator(known, name, application.administrator, found[application.credential])
+            yield _make_fact(f"{name}-client", reference)
+        if application.administrator and application.credential in references:
+            yield from _discover_admin_name(
+                known, name, application.administrator, references[application.credential]
+            )
 
 
-def _tokens(known: Known) -> dict[str, Reference]:
+def _find_tokens(known: Known) -> dict[str, Reference]:
     """Prefer Gitea's admin token, which stays valid when the password Secret is regenerated."""
-    token = _found(known, Sought("gitea", secret=("gitea.*admin.*/token",)))
+    token = _find_credential(known, Sought("gitea", secret=("gitea.*admin.*/token",)))
     return {"gitea-admin": token} if token else {}
 
 
-def _administrator(known: Known, name: str, usual: str, reference: Reference) -> Iterator[Fact]:
+def _discover_admin_name(known: Known, name: str, default_name: str, reference: Reference) -> Iterator[Fact]:
     """Yield the admin user name if the password's ExternalSecret template has it in plain text."""
-    for item in known.snapshot.all("ExternalSecret", reference[0]):
-        for key, text in _template(item).items():
-            if place(item)[1] == reference[1] and key in _NAMES and "{{" not in text and text != usual:
+    for external_secret in known.snapshot.all("ExternalSecret", reference[0]):
+        for key, text in _get_template_data(external_secret).items():
+            if (
+                place(external_secret)[1] == reference[1]
+                and key in _USERNAME_KEYS
+                and "{{" not in text
+                and text != default_name
+            ):
                 source = f"the ExternalSecret {'/'.join(reference[:2])}"
                 yield Fact(f"relying_parties.{name}.administrator", str(text), source)
 
 
 def client_secret(known: Known, name: str) -> Reference | None:
     """Return where the client secret of an application is."""
-    return _found(known, Sought(name, *CLIENT_SECRET))
+    return _find_credential(known, Sought(name, *CLIENT_SECRET))
 
 
-def _fact(name: str, reference: Reference) -> Fact:
+def _make_fact(name: str, reference: Reference) -> Fact:
     table = dict(zip(("namespace", "name", "key"), reference, strict=True))
     return Fact(f"credentials.{name}.kubernetes_secret", table)
 
 
-def _found(known: Known, sought: Sought) -> Reference | None:
-    workload = known.products.get(sought.product)
+def _find_credential(known: Known, search: Sought) -> Reference | None:
+    workload = known.products.get(search.product)
     if workload is None:
         return None
-    used = {
-        str(each["name"]): (workload.namespace, str(source.get("name")), str(source.get("key")))
+    env_references = {
+        str(variable["name"]): (workload.namespace, str(source.get("name")), str(source.get("key")))
         for container in workload.containers
-        for each in parts(container, "env")
-        if (source := _source(each))
+        for variable in parts(container, "env")
+        if (source := _get_secret_key_ref(variable))
     }
-    for pattern in sought.variable:
-        for name, reference in used.items():
+    for pattern in search.variable:
+        for name, reference in env_references.items():
             if re.fullmatch(pattern, name, re.IGNORECASE):
                 return reference
-    had = {name for _, name, _ in used.values()} | set(_mounted(workload))
-    offered = [one for one in _references(known, workload.namespace) if one[1] in had or not sought.used]
-    for pattern in sought.secret:
-        for reference in sorted(offered):
+    used_secrets = {name for _, name, _ in env_references.values()} | set(_list_mounted_secrets(workload))
+    candidates = [
+        candidate
+        for candidate in _list_secret_keys(known, workload.namespace)
+        if candidate[1] in used_secrets or not search.used
+    ]
+    for pattern in search.secret:
+        for reference in sorted(candidates):
             if re.fullmatch(pattern, "/".join(reference[1:]), re.IGNORECASE):
                 return reference
     return None
 
 
-def _mounted(workload: Workload) -> Iterator[str]:
+def _list_mounted_secrets(workload: Workload) -> Iterator[str]:
     """Yield the names of the Secrets that the pods use as volumes or through `envFrom`."""
     for volume in parts(workload.pod, "volumes"):
         yield str(part(volume, "secret").get("secretName"))
-        yield from (str(part(one, "secret").get("name")) for one in parts(volume, "projected", "sources"))
+        yield from (
+            str(part(source, "secret").get("name")) for source in parts(volume, "projected", "sources")
+        )
     for container in workload.containers:
-        yield from (str(part(one, "secretRef").get("name")) for one in parts(container, "envFrom"))
+        yield from (str(part(source, "secretRef").get("name")) for source in parts(container, "envFrom"))
 
 
-def _references(known: Known, namespace: str) -> Iterator[Reference]:
+def _list_secret_keys(known: Known, namespace: str) -> Iterator[Reference]:
     """Yield every key of the Secrets of a namespace: those that exist, and those that External Secrets writes."""
-    for (space, name), keys in known.cluster.secrets.items():
-        if space == namespace:
+    for (secret_namespace, name), keys in known.cluster.secrets.items():
+        if secret_namespace == namespace:
             yield from ((namespace, name, key) for key in keys)
-    for item in known.snapshot.all("ExternalSecret", namespace):
-        name = part(item, "spec", "target").get("name") or place(item)[1]
-        keys = (str(each["secretKey"]) for each in parts(item, "spec", "data"))
-        yield from ((namespace, name, key) for key in (*keys, *_template(item)))
+    for external_secret in known.snapshot.all("ExternalSecret", namespace):
+        name = part(external_secret, "spec", "target").get("name") or place(external_secret)[1]
+        keys = (str(entry["secretKey"]) for entry in parts(external_secret, "spec", "data"))
+        yield from ((namespace, name, key) for key in (*keys, *_get_template_data(external_secret)))
 
 
-def _template(item: JsonObject) -> JsonObject:
-    return part(item, "spec", "target", "template", "data")
+def _get_template_data(external_secret: JsonObject) -> JsonObject:
+    return part(external_secret, "spec", "target", "template", "data")
 
 
-def _source(variable: JsonObject) -> JsonObject:
+def _get_secret_key_ref(variable: JsonObject) -> JsonObject:
     return part(variable, "valueFrom", "secretKeyRef")

@@ -36,9 +36,9 @@ PLACES: Mapping[str, str] = {
     "vips.api": "the address in the kubeconfig is not a VIP",
 }
 """Hints for values that were not discovered. Keys without a hint use their reference description."""
-_LONGEST = 118
-_MOST_OTHERS = 20
-_HEAD = """\
+_MAX_LINE_LENGTH = 118
+_MAX_ALTERNATIVES = 20
+_HEADER = """\
 # Drafted from the running cluster by `clusterspec init`. Values marked "check this" are unconfirmed.
 # Commented-out values take effect once you remove the "#".
 # inventories/README.md explains every key."""
@@ -49,23 +49,23 @@ class Document:
 
     def __init__(self, facts: Mapping[str, Fact], refused: Mapping[str, str]) -> None:
         self._facts = facts
-        self._refused = {key: one_line(why) for key, why in refused.items()}
+        self._refused = {key: one_line(reason) for key, reason in refused.items()}
 
     def text(self) -> str:
         """Render all sections that can be discovered from a cluster."""
-        lines = [_HEAD, "schema = 1", ""]
+        lines = [_HEADER, "schema = 1", ""]
         for name, key in keys(Inventory).items():
             if name in {"schema", "patience", "capabilities", "power"}:
                 continue
             if is_table(key.hint):
-                lines += self._table(name, key.hint, required=key.default is REQUIRED)
+                lines += self._render_table(name, key.hint, required=key.default is REQUIRED)
             elif is_list(key.hint):
-                lines += self._tables(name)
+                lines += self._render_table_list(name)
             elif is_named(key.hint):
-                lines += self._named(name, key.hint)
+                lines += self._render_named_tables(name, key.hint)
         return "\n".join(lines)
 
-    def _tables(self, name: str) -> Iterator[str]:
+    def _render_table_list(self, name: str) -> Iterator[str]:
         """Yield a list of tables: the nodes, the pools."""
         if name not in self._facts:
             yield from (f"# [[{name}]]: {self._refused.get(name, 'not found')}", "")
@@ -77,44 +77,44 @@ class Document:
             yield from (f"{key} = {inline(value)}" for key, value in table.items())
             yield ""
 
-    def _named(self, section: str, hint: Any) -> Iterator[str]:
+    def _render_named_tables(self, section: str, hint: Any) -> Iterator[str]:
         """Yield the tables of a section with free names, such as [services.vault]."""
         table = get_args(bare(hint))[1]
         names = [key.split(".")[1] for key in self._facts if key.startswith(f"{section}.")]
         for name in dict.fromkeys(names):
-            yield from self._table(f"{section}.{name}", table, required=False)
-        for key, where in PLACES.items():
+            yield from self._render_table(f"{section}.{name}", table, required=False)
+        for key, advice in PLACES.items():
             if key.startswith(f"{section}.") and key.count(".") == 1 and key.split(".")[1] not in names:
-                yield from (f"# [{key}]: not found. Where to look: {where}.", "")
+                yield from (f"# [{key}]: not found. Where to look: {advice}.", "")
 
-    def _table(self, place: str, hint: Any, *, required: bool) -> list[str]:
+    def _render_table(self, place: str, hint: Any, *, required: bool) -> list[str]:
         """Render one table. An incomplete optional table is commented out entirely."""
-        table, known = bare(hint), any(key.startswith(f"{place}.") for key in self._facts)
-        if not known and place in self._refused:
+        table, has_facts = bare(hint), any(key.startswith(f"{place}.") for key in self._facts)
+        if not has_facts and place in self._refused:
             return [f"# [{place}]: {self._refused[place]}", ""]
-        if not known and not required:
-            where = PLACES.get(place)
-            return [f"# [{place}]: not found. Where to look: {where}.", ""] if where else []
-        lines, inner, lacking = [f"[{place}]"], list[str](), list[str]()
+        if not has_facts and not required:
+            advice = PLACES.get(place)
+            return [f"# [{place}]: not found. Where to look: {advice}.", ""] if advice else []
+        lines, subtables, missing_keys = [f"[{place}]"], list[str](), list[str]()
         for name, key in keys(table).items():
             path = f"{place}.{name}"
             if is_table(key.hint) and path not in self._facts:
-                inner += self._table(path, key.hint, required=False)
+                subtables += self._render_table(path, key.hint, required=False)
             elif path in self._facts:
-                lines += _line(name, self._facts[path])
-                lacking += [path] if self._facts[path].guess and key.default is REQUIRED else []
+                lines += _render_key(name, self._facts[path])
+                missing_keys += [path] if self._facts[path].guess and key.default is REQUIRED else []
             elif key.default is REQUIRED:
-                lacking.append(path)
-                lines.append(f"# {name} = …  # not found; {self._where(path, table)}")
+                missing_keys.append(path)
+                lines.append(f"# {name} = …  # not found; {self._explain_missing(path, table)}")
             elif path in PLACES or path in self._refused:
-                lines.append(f"# {name} = …  # not found; {self._where(path, table)}")
-        lines += ["", *inner]
-        if lacking and not required:
-            head = f"# Not complete: add {', '.join(lacking)}."
+                lines.append(f"# {name} = …  # not found; {self._explain_missing(path, table)}")
+        lines += ["", *subtables]
+        if missing_keys and not required:
+            head = f"# Not complete: add {', '.join(missing_keys)}."
             return [head, *(f"# {line}".rstrip() if line and line[0] != "#" else line for line in lines)]
         return lines
 
-    def _where(self, path: str, table: type[Any]) -> str:
+    def _explain_missing(self, path: str, table: type[Any]) -> str:
         name = path.rpartition(".")[2]
         if path in self._refused:
             return self._refused[path]
@@ -125,33 +125,36 @@ def is_default(key: str, value: object) -> bool:
     """Return whether the value is the key's default."""
     *place, name = key.split(".")
     table = bare(hint_at(tuple(place)))
-    known = keys(table)[name] if place else keys(Inventory)[name]
-    if known.default is REQUIRED or known.default is None:
+    definition = keys(table)[name] if place else keys(Inventory)[name]
+    if definition.default is REQUIRED or definition.default is None:
         return False
-    return adapter(known.hint).dump_python(known.default, mode="json") == value
+    return adapter(definition.hint).dump_python(definition.default, mode="json") == value
 
 
-def _line(name: str, fact: Fact) -> list[str]:
+def _render_key(name: str, fact: Fact) -> list[str]:
     """Return a key with its value and its source; a long line gets the source above it. A guess is a comment."""
-    said = (fact.source, f"it could also be {listed(list(fact.others), _MOST_OTHERS)}" if fact.others else "")
-    source = f"{'check this: ' if fact.is_to_check else ''}{one_line('; '.join(filter(None, said)))}"
+    remarks = (
+        fact.source,
+        f"it could also be {listed(list(fact.others), _MAX_ALTERNATIVES)}" if fact.others else "",
+    )
+    source = f"{'check this: ' if fact.is_to_check else ''}{one_line('; '.join(filter(None, remarks)))}"
     line = f"{'# ' if fact.guess else ''}{name} = {inline(fact.value)}"
     if not source:
         return [line]
-    whole = f"{line}  # {source}"
-    return [whole] if len(whole) <= _LONGEST else [f"# {source}", line]
+    commented_line = f"{line}  # {source}"
+    return [commented_line] if len(commented_line) <= _MAX_LINE_LENGTH else [f"# {source}", line]
 
 
 def one_line(text: str) -> str:
     """Replace unprintable characters, so that text from the cluster cannot escape a TOML comment."""
-    return "".join(each if each.isprintable() else " " for each in text)
+    return "".join(character if character.isprintable() else " " for character in text)
 
 
 def inline(value: object) -> str:
     """Return a value as TOML in one line."""
     if isinstance(value, dict):
         items = cast("dict[str, object]", value).items()
-        return f"{{ {', '.join(f'{key} = {inline(each)}' for key, each in items)} }}"
+        return f"{{ {', '.join(f'{key} = {inline(element)}' for key, element in items)} }}"
     if isinstance(value, list):
         return f"[{', '.join(map(inline, cast('list[object]', value)))}]"
     return json.dumps(value, ensure_ascii=False).replace("\x7f", "\\u007f")  # TOML allows no DEL

@@ -41,7 +41,7 @@ from clusterspec.provisioning import kubeconfig
 
 EXAMPLE = paths.INVENTORIES / "example-live.toml"
 _KUBECONFIG = "kubeconfig"
-_FIXED = (
+_SNAPSHOT_FINDERS = (
     networks.nodes,
     networks.optional_nodes,
     networks.pools,
@@ -118,23 +118,28 @@ def draft(sources: Sources) -> Draft:
     notes = list[str]()
     api = Api(sources.kubeconfig, sources.workstation)
     cluster = with_keys_of_secrets(Cluster.of(api), api)
-    made = written(facts_of(sources, cluster, notes), sources.path, notes)
-    seen = tuple(map(one_line, unsupported.seen(Known.of(cluster))))
-    ending = "".join(f"#   {line}\n" for line in seen)
+    rendered = written(facts_of(sources, cluster, notes), sources.path, notes)
+    unsupported_lines = tuple(map(one_line, unsupported.seen(Known.of(cluster))))
+    footer = "".join(f"#   {line}\n" for line in unsupported_lines)
     return replace(
-        made, text=made.text + (ending and f"\n# Seen, but not supported:\n{ending}"), unsupported=seen
+        rendered,
+        text=rendered.text + (footer and f"\n# Seen, but not supported:\n{footer}"),
+        unsupported=unsupported_lines,
     )
 
 
 def facts_of(sources: Sources, cluster: Cluster, notes: list[str]) -> list[Fact]:
     """Collect facts from all sources, and append a note for each source that fails."""
     known = Known.of(cluster)
-    notes += [f"not readable: {kind} ({why})" for kind, why in cluster.snapshot.unread.items()]
+    notes += [f"not readable: {kind} ({reason})" for kind, reason in cluster.snapshot.unread.items()]
     facts = [*given(sources, cluster)]
-    slow = at_once(_collected, _looks(sources, known)).values()
-    for found, note in (*slow, *(_collected(partial(finder, known)) for finder in _FIXED)):
-        facts += found
-        notes += note
+    slow_results = at_once(_run_task, _looks(sources, known)).values()
+    for new_facts, new_notes in (
+        *slow_results,
+        *(_run_task(partial(finder, known)) for finder in _SNAPSHOT_FINDERS),
+    ):
+        facts += new_facts
+        notes += new_notes
     return facts
 
 
@@ -147,7 +152,7 @@ def given(sources: Sources, cluster: Cluster) -> Iterator[Fact]:
     if cluster.identity:
         yield Fact("cluster.identity", cluster.identity, "the UID of the namespace kube-system")
     yield Fact("cluster.kubeconfig", _KUBECONFIG)
-    yield from _access(sources.kubeconfig)
+    yield from _discover_access(sources.kubeconfig)
     yield Fact("vantages.workstation.kind", "local")
     user, _, host = sources.ssh.rpartition("@")
     if host:
@@ -157,14 +162,18 @@ def given(sources: Sources, cluster: Cluster) -> Iterator[Fact]:
         yield Fact("vantages.vps.user", user)
 
 
-def _access(path: Path) -> Iterator[Fact]:
+def _discover_access(path: Path) -> Iterator[Fact]:
     """The files and the context behind a kubeconfig, which may be a copy in memory."""
     access = kubeconfig.of(path)
     yield Fact("cluster.context", access.context, "the kubeconfig")
     if len(access.files) == 1 and access.files[0].is_file():
         yield Fact(f"credentials.{_KUBECONFIG}.file", str(access.files[0].absolute()))
     else:
-        yield Fact(f"credentials.{_KUBECONFIG}.environment", kubeconfig.VARIABLE, "the kubeconfig is not a single file")
+        yield Fact(
+            f"credentials.{_KUBECONFIG}.environment",
+            kubeconfig.VARIABLE,
+            "the kubeconfig is not a single file",
+        )
 
 
 Look = Callable[[], Iterable[Fact]]
@@ -186,79 +195,96 @@ def _looks(sources: Sources, known: Known) -> Iterator[Look]:
     if sources.vps:
         yield partial(front.of_vps, sources.vps, names.zone(known))
     if sources.repository:
-        balanced = [IPv4Address(address) for _, address in known.balancers("ingress")]
-        within = networks.around(balanced or [IPv4Address(addresses[0])])
+        ingress_addresses = [IPv4Address(address) for _, address in known.balancers("ingress")]
+        within = networks.around(ingress_addresses or [IPv4Address(addresses[0])])
         yield partial(checkout.of_repository, sources.repository, within)
 
 
-def _collected(look: Look) -> tuple[list[Fact], list[str]]:
+def _run_task(task: Look) -> tuple[list[Fact], list[str]]:
     """Run a discovery task and return its facts and errors. A malformed object stops only this task."""
-    found = list[Fact]()
+    facts = list[Fact]()
     try:
-        found.extend(look())
+        facts.extend(task())
     except (CannotObserve, OSError) as error:
-        return found, [str(error)]
+        return facts, [str(error)]
     except (AttributeError, LookupError, TypeError, ValueError) as error:
-        finder = getattr(look, "func", look)
+        finder = getattr(task, "func", task)
         # The text of the error may quote a setting.
-        return found, [f"{finder.__name__} could not parse an object ({type(error).__name__})"]
-    return found, []
+        return facts, [f"{finder.__name__} could not parse an object ({type(error).__name__})"]
+    return facts, []
 
 
 def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Draft:
     """Write the best fact of each key. A guess, and a value that the loader refuses, become comments."""
     chosen = {
-        key: fact for key, fact in _best(facts).items() if fact.others or not is_default(key, fact.value)
+        key: fact
+        for key, fact in _choose_facts(facts).items()
+        if fact.others or not is_default(key, fact.value)
     }
-    begun = dict.fromkeys(key.partition(".")[0] for key, fact in chosen.items() if not fact.guess)
-    chosen |= {fact.key: fact for fact in _unseen(chosen)}
+    discovered_sections = dict.fromkeys(
+        key.partition(".")[0] for key, fact in chosen.items() if not fact.guess
+    )
+    chosen |= {fact.key: fact for fact in _suggest_test_images(chosen)}
     refused = dict[str, str]()
     while True:
-        text = f"{Document(chosen, refused).text()}\n{_rest(chosen)}"
-        wrong = _errors(text, path)
+        text = f"{Document(chosen, refused).text()}\n{_read_example_footer(chosen)}"
+        errors = _validate_draft(text, path)
         # Drop a whole table only if the error cannot be attributed to a single key.
-        blamed = {key: why for key, why in wrong.items() if key in chosen} or {
-            table: f"{key}: {why}" for key, why in wrong.items() if (table := _table_of(key, why, chosen))
+        blamed = {key: reason for key, reason in errors.items() if key in chosen} or {
+            table: f"{key}: {reason}"
+            for key, reason in errors.items()
+            if (table := _find_table_to_drop(key, reason, chosen))
         }
         if not blamed:
-            missing = tuple(f"{key}: {why}" for key, why in wrong.items())
+            missing = tuple(f"{key}: {reason}" for key, reason in errors.items())
             guessed = sum(fact.is_to_check for fact in chosen.values())
-            lacking = (chosen[key].value for key in (reach.PLACES_KEY, reach.PROGRAMS_KEY) if key in chosen)
-            out_of_reach = tuple(name for value in lacking for name in cast("list[str]", value))
-            whole = tomllib.loads(text)
-            incomplete = tuple(section for section in begun if section not in whole)
+            unavailable = (
+                chosen[key].value for key in (reach.PLACES_KEY, reach.PROGRAMS_KEY) if key in chosen
+            )
+            out_of_reach = tuple(name for value in unavailable for name in cast("list[str]", value))
+            document = tomllib.loads(text)
+            incomplete = tuple(section for section in discovered_sections if section not in document)
             return Draft(
                 text, missing, len(chosen), guessed, tuple(notes), out_of_reach, incomplete=incomplete
             )
         refused |= blamed
-        chosen = {key: fact for key, fact in chosen.items() if not any(_within(key, each) for each in blamed)}
+        chosen = {
+            key: fact
+            for key, fact in chosen.items()
+            if not any(_is_within(key, blamed_key) for blamed_key in blamed)
+        }
 
 
-def _best(facts: Iterable[Fact]) -> dict[str, Fact]:
+def _choose_facts(facts: Iterable[Fact]) -> dict[str, Fact]:
     """Choose the most certain fact for each key, and record ties as alternatives."""
     chosen = dict[str, Fact]()
-    for fact in sorted(facts, key=lambda one: one.doubt):
+    for fact in sorted(facts, key=lambda candidate: candidate.doubt):
         first = chosen.setdefault(fact.key, fact)
         if first.doubt == fact.doubt:
             chosen[fact.key] = first.tied_with([fact.value])
     return chosen
 
 
-def _table_of(key: str, why: str, chosen: Iterable[str]) -> str:
+def _find_table_to_drop(key: str, reason: str, chosen: Iterable[str]) -> str:
     """Return the optional table to drop to resolve an error: one that requires or contains the key."""
     words = key.partition("[")[0].split(".")
-    around = (".".join(words[:length]) for length in range(len(words), 0, -1))
-    tables = (*re.findall(r"which \[(\w+)\] needs", why), *around)
+    enclosing = (".".join(words[:length]) for length in range(len(words), 0, -1))
+    tables = (*re.findall(r"which \[(\w+)\] needs", reason), *enclosing)
     return next(
-        (one for one in tables if one != "cluster" and any(_within(each, one) for each in chosen)), ""
+        (
+            table
+            for table in tables
+            if table != "cluster" and any(_is_within(chosen_key, table) for chosen_key in chosen)
+        ),
+        "",
     )
 
 
-def _within(key: str, table: str) -> bool:
+def _is_within(key: str, table: str) -> bool:
     return f"{key}.".startswith(f"{table}.")
 
 
-def _errors(text: str, path: Path) -> dict[str, str]:
+def _validate_draft(text: str, path: Path) -> dict[str, str]:
     """Return the draft's validation errors by key."""
     try:
         checked(tomllib.loads(text), path)
@@ -267,18 +293,23 @@ def _errors(text: str, path: Path) -> dict[str, str]:
     return {}
 
 
-def _unseen(chosen: Mapping[str, Fact]) -> Iterator[Fact]:
+def _suggest_test_images(chosen: Mapping[str, Fact]) -> Iterator[Fact]:
     """Suggest the example inventory's test images whose registries are mirrored."""
     if "registry.mirrored" in chosen:
         images: list[str] = tomllib.loads(EXAMPLE.read_text(encoding="utf-8"))["registry"]["unseen"]
         mirrored = cast("list[str]", chosen["registry.mirrored"].value)
-        if found := [one for one in images if one.partition("/")[0] in mirrored]:
-            yield Fact("registry.unseen", found, "example images; they must not be in the registry yet", guess=True)
+        if mirrored_images := [image for image in images if image.partition("/")[0] in mirrored]:
+            yield Fact(
+                "registry.unseen",
+                mirrored_images,
+                "example images; they must not be in the registry yet",
+                guess=True,
+            )
 
 
-def _rest(chosen: Mapping[str, Fact]) -> str:
+def _read_example_footer(chosen: Mapping[str, Fact]) -> str:
     """Return the example inventory's text on capabilities and nightly runs, which cannot be discovered."""
     text = EXAMPLE.read_text(encoding="utf-8")
     rest = text[text.index("# Disruptive actions, such as") : text.index("\n# The layers of the checkout")]
     # Only a DNS zone needs the long deadline. Without the table, users can append their own [nightly].
-    return rest if any(_within(key, "dns") for key in chosen) else rest[: rest.index("\n[nightly]") + 1]
+    return rest if any(_is_within(key, "dns") for key in chosen) else rest[: rest.index("\n[nightly]") + 1]

@@ -35,16 +35,18 @@ class Fact:
 
     def tied_with(self, values: Iterable[object]) -> Fact:
         """Return a copy that lists the differing values as alternatives."""
-        different = (_shown(value) for value in values if _shown(value) != _shown(self.value))
+        different = (
+            _format_value(value) for value in values if _format_value(value) != _format_value(self.value)
+        )
         return replace(self, others=tuple(dict.fromkeys((*self.others, *different))))
 
 
 def first_of(key: str, candidates: Iterable[tuple[object, str]]) -> Iterator[Fact]:
     """Yield a fact for the first (value, source) pair, if any, with the rest as alternatives."""
-    found = list(candidates)
-    for value, source in found[:1]:
-        yield Fact(key, value, source).tied_with(other for other, _ in found)
+    pairs = list(candidates)
+    for value, source in pairs[:1]:
+        yield Fact(key, value, source).tied_with(other for other, _ in pairs)
 
 
-def _shown(value: object) -> str:
+def _format_value(value: object) -> str:
     return " ".join(sorted(map(str, cast("list[object]", value)))) if isinstance(value, list) else str(value)

@@ -28,44 +28,46 @@ true
 _TAILNET = IPv4Network("100.64.0.0/10")
 _SITE = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
 _PORTS = {"name_server": 53, "proxy": 443}
-_SECONDS = 20.0
+_TIMEOUT_SECONDS = 20.0
 
 
 def of_vps(vps: Vantage, domain: str) -> Iterator[Fact]:
     """The addresses and the services of the VPS. domain: the cluster's zone. Raises CannotObserve without ssh."""
-    done = vps.run(["/bin/sh", "-c", SCRIPT], timeout=_SECONDS)
-    if done.returncode:
-        raise CannotObserve("the VPS", vps.name, str(done))
-    yield from read(done.stdout, domain)
+    process = vps.run(["/bin/sh", "-c", SCRIPT], timeout=_TIMEOUT_SECONDS)
+    if process.returncode:
+        raise CannotObserve("the VPS", vps.name, str(process))
+    yield from read(process.stdout, domain)
 
 
 def read(text: str, domain: str) -> Iterator[Fact]:
     """Read the output of the script."""
-    said = _sections(text)
-    yield Fact("vps.services", "systemd" if said["init"] == ["systemd"] else "s6", "PID 1 on the VPS")
-    found = [IPv4Address(each) for line in said["addresses"] for each in re.findall(r"inet ([\d.]+)", line)]
-    for address in found:
+    sections = _split_sections(text)
+    yield Fact("vps.services", "systemd" if sections["init"] == ["systemd"] else "s6", "PID 1 on the VPS")
+    addresses = [
+        IPv4Address(match) for line in sections["addresses"] for match in re.findall(r"inet ([\d.]+)", line)
+    ]
+    for address in addresses:
         if address in _TAILNET:
             yield Fact("vantages.vps.tailnet_address", str(address), "the VPS network interfaces")
         elif address.is_global:
             yield Fact("vantages.vps.address", str(address), "the VPS network interfaces")
-    units = dict(line.split(" ", 1) for line in said["units"] if " " in line)
+    units = dict(line.split(" ", 1) for line in sections["units"] if " " in line)
     for key, port in _PORTS.items():
-        for line in said["listeners"]:
+        for line in sections["listeners"]:
             owner = re.search(rf":{port}\s.*pid=(\d+)", line)
             unit = re.search(r"/([^/\s]+)\.service", units.get(owner[1], "")) if owner else None
             if unit:
                 yield Fact(f"vps.{key}", unit[1], f"the service that listens on port {port}")
-    names = {name for line in said["sites"] for name in line.rstrip(";").split() if _SITE.match(name)}
-    if own := sorted(name for name in names if not f".{name}".endswith(f".{domain}")):
-        yield Fact("vps.own_sites", own, "nginx' server names")
-    for port in said["metrics"][:1]:
+    names = {name for line in sections["sites"] for name in line.rstrip(";").split() if _SITE.match(name)}
+    if own_sites := sorted(name for name in names if not f".{name}".endswith(f".{domain}")):
+        yield Fact("vps.own_sites", own_sites, "nginx' server names")
+    for port in sections["metrics"][:1]:
         yield Fact("vps.metrics_port", int(port), "pdns.conf on the VPS")
 
 
-def _sections(text: str) -> Mapping[str, list[str]]:
-    found = dict[str, list[str]]()
-    for each in text.split(_MARK)[1:]:
-        name, *lines = each.splitlines()
-        found[name] = [line.strip() for line in lines if line.strip()]
-    return found
+def _split_sections(text: str) -> Mapping[str, list[str]]:
+    sections = dict[str, list[str]]()
+    for section in text.split(_MARK)[1:]:
+        name, *lines = section.splitlines()
+        sections[name] = [line.strip() for line in lines if line.strip()]
+    return sections

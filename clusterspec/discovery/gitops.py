@@ -10,37 +10,39 @@ from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.fields import place
 from clusterspec.kube.flux import OWNER, branch
 
-_LOGIN = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "git-token"}
+_CREDENTIAL_NAMES = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "git-token"}
 """Maps the keys of Flux's Git Secret to inventory credential names."""
 
 
 def of_flux(known: Known) -> Iterator[Fact]:
     """The table [gitops], and the credentials for the repository."""
-    roots = _roots(known)
+    roots = _find_roots(known)
     for root, repository in roots[:1]:
-        where = f"the Kustomization {'/'.join(place(root))}, which no other creates"
-        equals = (place(other)[1] for other, _ in roots if _applies_itself(other) == _applies_itself(root))
-        yield Fact("gitops.kustomization", place(root)[1], where).tied_with(equals)
-        yield from _of_source(known, repository)
+        source = f"the Kustomization {'/'.join(place(root))}, which no other creates"
+        alternatives = (
+            place(other)[1] for other, _ in roots if _applies_itself(other) == _applies_itself(root)
+        )
+        yield Fact("gitops.kustomization", place(root)[1], source).tied_with(alternatives)
+        yield from _discover_git_source(known, repository)
 
 
 def url(known: Known) -> str:
     """Return the address of the platform's repository; "" without Flux."""
-    return next((str(part(repository, "spec").get("url", "")) for _, repository in _roots(known)), "")
+    return next((str(part(repository, "spec").get("url", "")) for _, repository in _find_roots(known)), "")
 
 
-def _roots(known: Known) -> list[tuple[JsonObject, JsonObject]]:
+def _find_roots(known: Known) -> list[tuple[JsonObject, JsonObject]]:
     """Return the Kustomizations that no other creates, each with its GitRepository; the most likely one first."""
-    found = list[tuple[JsonObject, JsonObject]]()
-    repositories = {place(one): one for one in known.snapshot.all("GitRepository")}
+    pairs = list[tuple[JsonObject, JsonObject]]()
+    repositories = {place(repository): repository for repository in known.snapshot.all("GitRepository")}
     roots = filter(_is_root, known.snapshot.all("Kustomization"))
-    for root in sorted(roots, key=lambda one: not _applies_itself(one)):
+    for root in sorted(roots, key=lambda kustomization: not _applies_itself(kustomization)):
         namespace = place(root)[0]
         reference = part(root, "spec", "sourceRef")
         source = (str(reference.get("namespace") or namespace), str(reference.get("name")))
         if source in repositories and source[0] == namespace:
-            found.append((root, repositories[source]))
-    return found
+            pairs.append((root, repositories[source]))
+    return pairs
 
 
 def _applies_itself(root: JsonObject) -> bool:
@@ -54,16 +56,16 @@ def _is_root(kustomization: JsonObject) -> bool:
     return owner in {None, place(kustomization)[1]}
 
 
-def _of_source(known: Known, repository: JsonObject) -> Iterator[Fact]:
+def _discover_git_source(known: Known, repository: JsonObject) -> Iterator[Fact]:
     (namespace, name), spec = place(repository), part(repository, "spec")
-    where = f"the GitRepository {namespace}/{name}"
-    yield Fact("gitops.namespace", namespace, where)
-    yield Fact("gitops.source", name, where)
-    if followed := branch(spec):
-        yield Fact("gitops.branch", followed, where)
+    source = f"the GitRepository {namespace}/{name}"
+    yield Fact("gitops.namespace", namespace, source)
+    yield Fact("gitops.source", name, source)
+    if branch_name := branch(spec):
+        yield Fact("gitops.branch", branch_name, source)
     yield Fact("gitops.helm", bool(known.snapshot.all("HelmRelease")), "the HelmReleases of the cluster")
     yield Fact("gitops.webhook", bool(known.snapshot.all("Receiver")), "the Receivers of the cluster")
     secret = str(part(spec, "secretRef").get("name", ""))
-    for key in sorted(known.cluster.secrets.get((namespace, secret), frozenset()) & _LOGIN.keys()):
+    for key in sorted(known.cluster.secrets.get((namespace, secret), frozenset()) & _CREDENTIAL_NAMES.keys()):
         reference = {"namespace": namespace, "name": secret, "key": key}
-        yield Fact(f"credentials.{_LOGIN[key]}.kubernetes_secret", reference, where)
+        yield Fact(f"credentials.{_CREDENTIAL_NAMES[key]}.kubernetes_secret", reference, source)

@@ -27,8 +27,8 @@ class Known:
     @classmethod
     def of(cls, cluster: Cluster) -> Known:
         """Recognise the products of a cluster."""
-        found = workloads(cluster)
-        return cls(cluster, recognised(found), found)
+        all_workloads = workloads(cluster)
+        return cls(cluster, recognised(all_workloads), all_workloads)
 
     @property
     def snapshot(self) -> Objects:
@@ -62,7 +62,7 @@ class Known:
 
     def setting(self, key: str, product: str, pattern: str) -> Iterator[Fact]:
         """Yield a setting of a product as the value of a key."""
-        return first_of(key, ((one.value, one.source) for one in self.settings(product, pattern)))
+        return first_of(key, ((setting.value, setting.source) for setting in self.settings(product, pattern)))
 
     def balancers(self, product: str) -> tuple[tuple[JsonObject, str], ...]:
         """Return the load balancer's IPv4 addresses of a product, each with its Service."""

@@ -10,16 +10,16 @@ from clusterspec.discovery.cluster import Cluster
 from clusterspec.discovery.known import Known
 from clusterspec.kube.objects import Objects
 
-_BY_A_SCRIPT = ("grafana", "harbor")
+_SCRIPTED_LOGINS = ("grafana", "harbor")
 """Applications that start SSO from JavaScript. Gitea has a link, and Vault needs a POST."""
-_OF_MATRIX = "/_matrix/client/v3/login/sso/redirect"
+_MATRIX_SSO_PATH = "/_matrix/client/v3/login/sso/redirect"
 """Without a provider ID, a homeserver redirects to its only provider."""
 
 
 def by_host(snapshot: Objects) -> dict[str, tuple[str, ...]]:
     """Return the SSO entry paths by host. The paths lead to a login only if SSO is configured."""
     known = Known.of(Cluster(snapshot))
-    starts = {known.host(name): APPLICATIONS[name].sign_in.start for name in _BY_A_SCRIPT}
+    starts = {known.host(name): APPLICATIONS[name].sign_in.start for name in _SCRIPTED_LOGINS}
     matrix = known.host("matrix")
-    starts[matrix] = f"{_OF_MATRIX}?{urlencode({'redirectUrl': f'https://{matrix}{CLIENT_PAGE}'})}"
+    starts[matrix] = f"{_MATRIX_SSO_PATH}?{urlencode({'redirectUrl': f'https://{matrix}{CLIENT_PAGE}'})}"
     return {host: (start,) for host, start in starts.items() if host}

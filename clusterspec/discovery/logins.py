@@ -58,121 +58,129 @@ class Login:
 
 def of_logins(known: Known, workstation: Vantage) -> Iterator[Fact]:
     """Yield `[sign_in]` for any provider, and `[identity]` and `[relying_parties]` for a supported one."""
-    signing = list(of_sign_in(known, workstation))
-    yield from signing
+    sign_in_facts = list(of_sign_in(known, workstation))
+    yield from sign_in_facts
     if not known.hosts(known.provider):
         return
-    entrance = next((address for _, address in known.balancers("ingress")), "")
-    place = Pinned(workstation, entrance) if entrance else workstation
+    ingress_address = next((address for _, address in known.balancers("ingress")), "")
+    vantage = Pinned(workstation, ingress_address) if ingress_address else workstation
     names = [name for name in APPLICATIONS if known.host(name)]
-    begun = at_once(lambda name: _begin(known, name, place), names)
-    seen = [one.started for one in begun.values() if one and one.started]
-    targets = {start.host for start in seen} | set(_providers(signing))
-    if (found := of_provider(known, place, targets)) is None:
+    logins = at_once(lambda name: _inspect_login(known, name, vantage), names)
+    redirects = [login.started for login in logins.values() if login and login.started]
+    targets = {start.host for start in redirects} | set(_list_provider_hosts(sign_in_facts))
+    if (host_fact := of_provider(known, vantage, targets)) is None:
         return
-    yield found
-    host = str(found.value)
-    for fact in _provider(known, host, seen):
-        yield replace(fact, guess=True) if found.guess and fact.key == "identity.issuer" else fact
-    for name, login in begun.items():
+    yield host_fact
+    host = str(host_fact.value)
+    for fact in _discover_provider(known, host, redirects):
+        yield replace(fact, guess=True) if host_fact.guess and fact.key == "identity.issuer" else fact
+    for name, login in logins.items():
         if login:
-            yield from _party(known, name, login, host)
+            yield from _discover_relying_party(known, name, login, host)
 
 
-def _providers(signing: Iterable[Fact]) -> Iterator[str]:
-    for fact in signing:
+def _list_provider_hosts(sign_in_facts: Iterable[Fact]) -> Iterator[str]:
+    for fact in sign_in_facts:
         if fact.key == "sign_in.issuer":
             yield host_of(str(fact.value))
         elif fact.key == "sign_in.provider":
             yield str(fact.value)
 
 
-def _provider(known: Known, host: str, seen: list[Start]) -> Iterator[Fact]:
+def _discover_provider(known: Known, host: str, redirects: list[Start]) -> Iterator[Fact]:
     workload, running = known.products[known.provider], known.products.keys() & PROVIDERS
     yield Fact("identity.kind", known.provider, str(workload)).tied_with(running)
     if known.provider == "authentik":
         yield Fact("identity.issuer", f"https://{host}/application/o/{{client}}/", "usual for authentik")
-    settings = (one for name in APPLICATIONS for one in known.settings(name, ".*") if host in one.value)
-    texts = [*((one.location, f"a login at {one.redirect_uri}") for one in seen if one.host == host)]
-    texts += [(one.value, one.source) for one in settings]
+    settings = (
+        setting for name in APPLICATIONS for setting in known.settings(name, ".*") if host in setting.value
+    )
+    texts = [
+        *(
+            (redirect.location, f"a login at {redirect.redirect_uri}")
+            for redirect in redirects
+            if redirect.host == host
+        )
+    ]
+    texts += [(setting.value, setting.source) for setting in settings]
     for text, source in texts:
         if match := _REALM.search(text):
             yield Fact("identity.issuer", f"https://{host}{match[0]}", source)
     yield from known.setting("identity.administrator", known.provider, "ADMIN_USERNAME|KEYCLOAK_ADMIN")
 
 
-def _begin(known: Known, name: str, place: Vantage) -> Login | None:
+def _inspect_login(known: Known, name: str, vantage: Vantage) -> Login | None:
     """Return how a login at an application begins; None if nothing shows that it uses an identity provider."""
     application, host = APPLICATIONS[name], known.host(name)
-    said = {key: _said(known, application, key) for key in application.sign_in.settings}
-    source = next(iter(said.get("source", _NOTHING)[0]), "")
+    configured = {key: _read_setting(known, application, key) for key in application.sign_in.settings}
+    source = next(iter(configured.get("source", _NOTHING)[0]), "")
     if name == "matrix" and not source:
-        source = _offered(known, place, host)
+        source = _find_matrix_provider(known, vantage, host)
     if "{source}" in application.sign_in.start and not source:
         return None
-    if not client_secret(known, name) and not any(values for values, _ in said.values()):
+    if not client_secret(known, name) and not any(values for values, _ in configured.values()):
         return None
-    start, back = (
+    start, redirect_uri = (
         f"https://{host}{path.format(source=source)}"
         for path in (application.sign_in.start, application.sign_in.back)
     )
-    login = Login(name, start, back, said)
-    return replace(login, started=_started(known, application, place, login))
+    login = Login(name, start, redirect_uri, configured)
+    return replace(login, started=_start_login(known, application, vantage, login))
 
 
-def _party(known: Known, name: str, login: Login, provider: str) -> Iterator[Fact]:
+def _discover_relying_party(known: Known, name: str, login: Login, provider: str) -> Iterator[Fact]:
     application, key = APPLICATIONS[name], f"relying_parties.{name}"
-    usual = f"usual for {application.name}"
+    default_source = f"usual for {application.name}"
     if login.started is not None and login.started.host == provider:
-        seen = f"a login at {known.host(name)}"
-        yield Fact(f"{key}.client_id", login.started.client_id, seen)
-        yield Fact(f"{key}.redirect_uri", login.started.redirect_uri, seen)
-        yield Fact(f"{key}.scopes", list(login.started.scopes), seen)
-    for each, (values, source) in login.said.items():
-        if values and each == "scopes":
+        login_source = f"a login at {known.host(name)}"
+        yield Fact(f"{key}.client_id", login.started.client_id, login_source)
+        yield Fact(f"{key}.redirect_uri", login.started.redirect_uri, login_source)
+        yield Fact(f"{key}.scopes", list(login.started.scopes), login_source)
+    for field, (values, source) in login.said.items():
+        if values and field == "scopes":
             words = [word for value in values for word in re.split(r"[\s,]+", value)]
             yield Fact(f"{key}.scopes", list(dict.fromkeys(("openid", *words))), source)
-        elif values and each != "source":
-            yield Fact(f"{key}.{each}", values[0], source).tied_with(values)
-    yield Fact(f"{key}.client_id", name, usual, guess=True)
-    yield Fact(f"{key}.login_start", login.login_start, usual, assumed=login.started is None)
-    yield Fact(f"{key}.redirect_uri", login.redirect_uri, usual, assumed=True)
-    yield Fact(f"{key}.scopes", list(_SCOPES), usual, guess=True)
-    yield Fact(f"{key}.username_claim", application.sign_in.username_claim, usual, guess=True)
+        elif values and field != "source":
+            yield Fact(f"{key}.{field}", values[0], source).tied_with(values)
+    yield Fact(f"{key}.client_id", name, default_source, guess=True)
+    yield Fact(f"{key}.login_start", login.login_start, default_source, assumed=login.started is None)
+    yield Fact(f"{key}.redirect_uri", login.redirect_uri, default_source, assumed=True)
+    yield Fact(f"{key}.scopes", list(_SCOPES), default_source, guess=True)
+    yield Fact(f"{key}.username_claim", application.sign_in.username_claim, default_source, guess=True)
 
 
-def _said(known: Known, application: Application, key: str) -> tuple[tuple[str, ...], str]:
+def _read_setting(known: Known, application: Application, key: str) -> tuple[tuple[str, ...], str]:
     """Return the values that the application's settings have for a key, and their source."""
     name, *value = application.sign_in.settings[key]
-    found = known.settings(application.name.lower(), name)
+    settings = known.settings(application.name.lower(), name)
     if value:
-        matches = ((re.search(value[0], one.value), one.source) for one in found)
+        matches = ((re.search(value[0], setting.value), setting.source) for setting in settings)
         return next((((match[1],), source) for match, source in matches if match), ((), ""))
-    return tuple(one.value for one in found), found[0].source if found else ""
+    return tuple(setting.value for setting in settings), settings[0].source if settings else ""
 
 
-def _started(known: Known, application: Application, place: Vantage, login: Login) -> Start | None:
+def _start_login(known: Known, application: Application, vantage: Vantage, login: Login) -> Start | None:
     """Return the request to which a login at the application redirects; None if it does not, or does not answer."""
-    for roots in _roots(known):
+    for roots in _list_ca_bundles(known):
         try:
-            found = application.api.begin(Walker(place, roots, timeout=_TIMEOUT), login)
+            outcome = application.api.begin(Walker(vantage, roots, timeout=_TIMEOUT), login)
         except CannotObserve:
             return None
-        if isinstance(found, Start):
-            return found
+        if isinstance(outcome, Start):
+            return outcome
     return None
 
 
-def _offered(known: Known, place: Vantage, host: str) -> str:
+def _find_matrix_provider(known: Known, vantage: Vantage, host: str) -> str:
     """Return the provider that Synapse offers to its clients, without its prefix; "" if it offers none."""
-    for roots in _roots(known):
-        found = offers(Walker(place, roots, timeout=_TIMEOUT), host)
-        if isinstance(found, tuple) and found:
-            return found[0].removeprefix("oidc-")
+    for roots in _list_ca_bundles(known):
+        providers = offers(Walker(vantage, roots, timeout=_TIMEOUT), host)
+        if isinstance(providers, tuple) and providers:
+            return providers[0].removeprefix("oidc-")
     return ""
 
 
-def _roots(known: Known) -> Iterator[Path | None]:
+def _list_ca_bundles(known: Known) -> Iterator[Path | None]:
     """Yield the CA bundles to try: this machine's trust store, then the cluster's bundles.
 
     The cluster's bundles include the roots of ACME staging environments and private CAs.

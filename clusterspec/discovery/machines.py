@@ -27,12 +27,12 @@ _REGISTRY = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
 def of_workstation(workstation: Vantage, node: str) -> Iterator[Fact]:
     """Yield the node network and gateway, if this machine shares a network with the address `node`."""
     try:
-        done = workstation.run(["ip", "-4", "-json", "route"], timeout=_TIMEOUT)
+        process = workstation.run(["ip", "-4", "-json", "route"], timeout=_TIMEOUT)
     except CannotObserve:  # not every workstation has iproute2
         return
     routes = [
-        Route("" if one.get("dst") == "default" else str(one.get("dst")), str(one.get("gateway") or ""))
-        for one in parsed_list(done.stdout)
+        Route("" if route.get("dst") == "default" else str(route.get("dst")), str(route.get("gateway") or ""))
+        for route in parsed_list(process.stdout)
     ]
     yield from of_routes(routes, node, "the routes of this machine")
 
@@ -44,20 +44,24 @@ def of_machines(workstation: Vantage, talosconfig: Path, node: str) -> Iterator[
     """
     source = f"talosctl, at {node}"
     yield Fact("credentials.talosconfig.file", str(talosconfig.absolute()))
-    for one in parsed(_asked(workstation, talosconfig, node, "get", "resolvers", "-o", "json")):
-        found = [str(each) for each in part(one, "spec").get("dnsServers") or () if is_ipv4(str(each))]
-        if found:
-            yield Fact("node.resolvers", found, source)
+    for resource in parsed(_run_talosctl(workstation, talosconfig, node, "get", "resolvers", "-o", "json")):
+        resolvers = [
+            str(address)
+            for address in part(resource, "spec").get("dnsServers") or ()
+            if is_ipv4(str(address))
+        ]
+        if resolvers:
+            yield Fact("node.resolvers", resolvers, source)
     specs = [
-        part(one, "spec")
-        for one in parsed(_asked(workstation, talosconfig, node, "get", "routes", "-o", "json"))
+        part(resource, "spec")
+        for resource in parsed(_run_talosctl(workstation, talosconfig, node, "get", "routes", "-o", "json"))
     ]
     routes = [
-        Route(str(one.get("dst") or ""), str(one.get("gateway") or ""), str(one.get("outLinkName") or ""))
-        for one in specs
+        Route(str(spec.get("dst") or ""), str(spec.get("gateway") or ""), str(spec.get("outLinkName") or ""))
+        for spec in specs
     ]
     yield from of_routes(routes, node, source)
-    listing = _asked(workstation, talosconfig, node, "list", _MIRRORS)
+    listing = _run_talosctl(workstation, talosconfig, node, "list", _MIRRORS)
     names = (line.split()[-1] for line in listing.splitlines() if line.split())
     if registries := sorted(name for name in names if _REGISTRY.match(name)):
         yield Fact("registry.mirrored", registries, f"{_MIRRORS}, {source}")
@@ -74,15 +78,15 @@ class Route:
 
 def of_routes(routes: Iterable[Route], node: str, source: str) -> Iterator[Fact]:
     """The network of a node, its router and its interface."""
-    every = tuple(route for route in routes if ":" not in route.target)
-    for route in every:
+    ipv4_routes = tuple(route for route in routes if ":" not in route.target)
+    for route in ipv4_routes:
         network = IPv4Network(route.target or "0.0.0.0/0", strict=False)
         if route.gateway or network.prefixlen in {0, 32} or IPv4Address(node) not in network:
             continue
         yield Fact("cluster.node_network", str(network), source)
         if route.interface:
             yield Fact("node.interface", route.interface, source)
-        for other in every:
+        for other in ipv4_routes:
             if not other.target and is_ipv4(other.gateway) and IPv4Address(other.gateway) in network:
                 yield Fact("cluster.gateway", other.gateway, source)
 
@@ -97,20 +101,20 @@ def parsed_list(text: str) -> list[JsonObject]:
 
 def parsed(text: str) -> list[JsonObject]:
     """Parse a stream of concatenated JSON objects."""
-    decoder, found, at = json.JSONDecoder(), list[Any](), 0
-    while at < len(text.rstrip()):
-        at += len(text[at:]) - len(text[at:].lstrip())
+    decoder, documents, offset = json.JSONDecoder(), list[Any](), 0
+    while offset < len(text.rstrip()):
+        offset += len(text[offset:]) - len(text[offset:].lstrip())
         try:
-            item, at = decoder.raw_decode(text, at)
+            document, offset = decoder.raw_decode(text, offset)
         except ValueError:
             break
-        found.append(item)
-    return [one for one in found if isinstance(one, dict)]
+        documents.append(document)
+    return [document for document in documents if isinstance(document, dict)]
 
 
-def _asked(workstation: Vantage, talosconfig: Path, node: str, *words: str) -> str:
-    command = ("talosctl", f"--talosconfig={talosconfig}", f"--nodes={node}", *words)
-    done = workstation.run(command, timeout=_TIMEOUT)
-    if done.returncode:
-        raise CannotObserve(f"the settings of {node}", workstation.name, str(done))
-    return done.stdout
+def _run_talosctl(workstation: Vantage, talosconfig: Path, node: str, *arguments: str) -> str:
+    command = ("talosctl", f"--talosconfig={talosconfig}", f"--nodes={node}", *arguments)
+    process = workstation.run(command, timeout=_TIMEOUT)
+    if process.returncode:
+        raise CannotObserve(f"the settings of {node}", workstation.name, str(process))
+    return process.stdout

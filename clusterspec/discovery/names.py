@@ -29,30 +29,30 @@ _STAGING = re.compile(r"staging|test", re.IGNORECASE)
 
 def zone(known: Known) -> str:
     """Return the zone of the cluster's host names; "" if nothing names it."""
-    return next(_zones(known), "") or _common(known)
+    return next(_list_configured_zones(known), "") or _find_common_domain(known)
 
 
-def _zones(known: Known) -> Iterator[str]:
+def _list_configured_zones(known: Known) -> Iterator[str]:
     """Yield the external-dns domain filters, or else the zones of cert-manager's solvers."""
     filters = known.settings("external-dns", "--domain-filter")
-    solved = (
+    solver_zones = (
         str(name)
         for issuer in known.snapshot.all("ClusterIssuer")
         for solver in parts(issuer, "spec", "acme", "solvers")
         for name in part(solver, "selector").get("dnsZones") or ()
     )
-    yield from [one.value for one in filters] or solved
+    yield from [setting.value for setting in filters] or solver_zones
 
 
-def _common(known: Known) -> str:
+def _find_common_domain(known: Known) -> str:
     """Return the longest common parent domain of all published hosts; "" if it is only a TLD or none."""
     hosts = [name.split(".")[::-1] for name in known.published]
     if not hosts:
         return ""
     # The common prefix of the first and last items in sort order is common to all items.
     shared = [
-        one
-        for one, _ in takewhile(lambda pair: pair[0] == pair[1], zip(min(hosts), max(hosts), strict=False))
+        label
+        for label, _ in takewhile(lambda pair: pair[0] == pair[1], zip(min(hosts), max(hosts), strict=False))
     ]
     labels = shared[:-1] if len(hosts) == 1 else shared
     return ".".join(labels[::-1]) if labels[1:] else ""
@@ -64,48 +64,58 @@ def of_zone(known: Known, workstation: Vantage) -> Iterator[Fact]:
     if not name:
         return
     source = "external-dns, cert-manager's solvers or the published hosts"
-    yield Fact("cluster.domain", name, source).tied_with(_zones(known))
-    servers = at_once(lambda one: dns.query(workstation, one, name, "SOA", timeout=_TIMEOUT), _servers(known))
-    asked = Asked(workstation, tuple(one for one, answer in servers.items() if isinstance(answer, Answer)))
-    yield from asked.timers(name)
-    yield from asked.parent(name)
-    for one in known.settings("powerdns", "allow-axfr-ips|allow_axfr_ips"):
-        networks = [_network(each) for each in re.split(r"[,\s]+", one.value) if ":" not in each]
-        yield Fact("dns.transfer_clients", networks, one.source)
+    yield Fact("cluster.domain", name, source).tied_with(_list_configured_zones(known))
+    servers = at_once(
+        lambda server: dns.query(workstation, server, name, "SOA", timeout=_TIMEOUT), _list_dns_servers(known)
+    )
+    lookup = Asked(
+        workstation, tuple(server for server, answer in servers.items() if isinstance(answer, Answer))
+    )
+    yield from lookup.timers(name)
+    yield from lookup.parent(name)
+    for setting in known.settings("powerdns", "allow-axfr-ips|allow_axfr_ips"):
+        networks = [_to_cidr(address) for address in re.split(r"[,\s]+", setting.value) if ":" not in address]
+        yield Fact("dns.transfer_clients", networks, setting.source)
     yield from known.setting("dns.owner_id", "external-dns", "--txt-owner-id")
-    for one in known.settings("external-dns", "--default-targets"):
-        if is_ipv4(one.value):
-            yield Fact("vantages.vps.address", one.value, one.source)
+    for setting in known.settings("external-dns", "--default-targets"):
+        if is_ipv4(setting.value):
+            yield Fact("vantages.vps.address", setting.value, setting.source)
     if workload := known.products.get("powerdns"):
         for service in services_of(known.cluster, workload):
             if any(port.get("port") == _API_PORT for port in parts(service, "spec", "ports")):
                 yield Fact("dns.api_service", place(service)[1], f"the Service {'/'.join(place(service))}")
 
 
-def _network(address: str) -> str:
+def _to_cidr(address: str) -> str:
     return address if "/" in address else f"{address}/32"
 
 
 def resolvers(known: Known) -> tuple[str, ...]:
     """Return the public DNS resolvers that cert-manager uses for its self-check."""
-    found = known.settings("cert-manager", "--dns01-recursive-nameservers")
-    listed = (each.rpartition(":")[0] or each for one in found[:1] for each in one.value.split(","))
-    return tuple(each for each in listed if is_ipv4(each))
+    settings = known.settings("cert-manager", "--dns01-recursive-nameservers")
+    addresses = (
+        address.rpartition(":")[0] or address
+        for setting in settings[:1]
+        for address in setting.value.split(",")
+    )
+    return tuple(address for address in addresses if is_ipv4(address))
 
 
 def of_resolvers(known: Known) -> Iterator[Fact]:
     """Guess the nodes' DNS resolvers from cert-manager's settings."""
-    if found := resolvers(known):
-        yield Fact("node.resolvers", list(found), "cert-manager's --dns01-recursive-nameservers", guess=True)
+    if addresses := resolvers(known):
+        yield Fact(
+            "node.resolvers", list(addresses), "cert-manager's --dns01-recursive-nameservers", guess=True
+        )
 
 
-def _servers(known: Known) -> tuple[str, ...]:
+def _list_dns_servers(known: Known) -> tuple[str, ...]:
     """Return the servers to ask: this machine's resolver, the cluster's, and the zone's primary."""
     primary = (address for _, address in known.balancers("powerdns"))
-    return tuple(dict.fromkeys((*_own_resolvers(), *resolvers(known), *primary)))
+    return tuple(dict.fromkeys((*_read_local_resolvers(), *resolvers(known), *primary)))
 
 
-def _own_resolvers() -> Iterator[str]:
+def _read_local_resolvers() -> Iterator[str]:
     try:
         with open("/etc/resolv.conf", encoding="utf-8") as file:  # noqa: PTH123
             words = [line.split() for line in file]
@@ -124,76 +134,78 @@ class Asked:
     def records(self, name: str, kind: str) -> tuple[tuple[str, ...], str]:
         """Return a name's record values, without trailing dots, and a description of their source."""
         for server in self.servers:
-            found = dns.query(self.vantage, server, name, kind, timeout=_TIMEOUT)
-            if isinstance(found, Answer) and (data := found.data(kind)):
-                return tuple(one.rstrip(".") for one in data), f"the {kind} record of {name}, by {server}"
+            response = dns.query(self.vantage, server, name, kind, timeout=_TIMEOUT)
+            if isinstance(response, Answer) and (data := response.data(kind)):
+                return tuple(value.rstrip(".") for value in data), f"the {kind} record of {name}, by {server}"
         return (), ""
 
     def timers(self, zone: str) -> Iterator[Fact]:
         """The name servers of a zone, and the timers of its SOA record."""
-        found, source = self.records(zone, "SOA")
-        for each in found:
-            fields = each.split()
-            yield Fact("dns.refresh", _duration(int(fields[_REFRESH])), source)
-            yield Fact("dns.retry", _duration(int(fields[_RETRY])), source)
-        found, source = self.records(zone, "NS")
-        if found:
-            yield Fact("dns.nameservers", [one.lower() for one in found], source)
+        records, source = self.records(zone, "SOA")
+        for record in records:
+            fields = record.split()
+            yield Fact("dns.refresh", _format_duration(int(fields[_REFRESH])), source)
+            yield Fact("dns.retry", _format_duration(int(fields[_RETRY])), source)
+        records, source = self.records(zone, "NS")
+        if records:
+            yield Fact("dns.nameservers", [nameserver.lower() for nameserver in records], source)
 
     def parent(self, zone: str) -> Iterator[Fact]:
         """The zone above this one, and the address of one of its name servers."""
-        above = zone.partition(".")[2]
-        while "." in above:
-            servers, source = self.records(above, "NS")
+        parent_zone = zone.partition(".")[2]
+        while "." in parent_zone:
+            servers, source = self.records(parent_zone, "NS")
             if servers:
-                yield Fact("dns.parent", above, source)
+                yield Fact("dns.parent", parent_zone, source)
                 addresses, source = self.records(servers[0], "A")
-                yield from (Fact("dns.parent_server", one, source) for one in addresses[:1])
+                yield from (Fact("dns.parent_server", address, source) for address in addresses[:1])
                 return
-            above = above.partition(".")[2]
+            parent_zone = parent_zone.partition(".")[2]
         yield Fact("dns.parent", zone.partition(".")[2], "the zone's parent domain", guess=True)
 
 
-def _duration(seconds: int) -> str:
-    length, unit = next(each for each in ((3600, "h"), (60, "m"), (1, "s")) if seconds % each[0] == 0)
+def _format_duration(seconds: int) -> str:
+    length, unit = next(scale for scale in ((3600, "h"), (60, "m"), (1, "s")) if seconds % scale[0] == 0)
     return f"{seconds // length}{unit}"
 
 
 def of_certificates(known: Known) -> Iterator[Fact]:
     """The ClusterIssuer of the Ingresses, its ACME environment, and the internal CA."""
-    issuers = {place(one)[1]: part(one, "spec") for one in known.snapshot.all("ClusterIssuer")}
-    named = [
-        str(part(one, "metadata", "annotations").get("cert-manager.io/cluster-issuer", ""))
-        for one in known.snapshot.all("Ingress")
+    issuers = {place(issuer)[1]: part(issuer, "spec") for issuer in known.snapshot.all("ClusterIssuer")}
+    referenced_issuers = [
+        str(part(ingress, "metadata", "annotations").get("cert-manager.io/cluster-issuer", ""))
+        for ingress in known.snapshot.all("Ingress")
     ]
     public = [name for name, spec in issuers.items() if part(spec, "acme").get("server")]
     if public:
-        name = max(public, key=named.count)
-        equals = [other for other in public if named.count(other) == named.count(name)]
-        yield from _authority(name, str(part(issuers[name], "acme")["server"]), equals)
+        name = max(public, key=referenced_issuers.count)
+        alternatives = [
+            other for other in public if referenced_issuers.count(other) == referenced_issuers.count(name)
+        ]
+        yield from _discover_acme(name, str(part(issuers[name], "acme")["server"]), alternatives)
     for name, spec in issuers.items():
         if "ca" in spec:
             yield Fact("internal_ca.issuer", name, "the ClusterIssuer with a CA")
-    yield from _bundle(known)
+    yield from _discover_ca_bundle(known)
 
 
-def _authority(issuer: str, directory: str, equals: list[str]) -> Iterator[Fact]:
+def _discover_acme(issuer: str, directory: str, alternatives: list[str]) -> Iterator[Fact]:
     environment = "staging" if _STAGING.search(urlsplit(directory).hostname or "") else "production"
     source = f"the ClusterIssuer {issuer}"
-    yield Fact("acme.issuer", issuer, source).tied_with(equals)
+    yield Fact("acme.issuer", issuer, source).tied_with(alternatives)
     yield Fact("acme.environment", environment, directory)
     yield Fact(f"acme.{environment}.directory", directory, source)
 
 
-def _bundle(known: Known) -> Iterator[Fact]:
+def _discover_ca_bundle(known: Known) -> Iterator[Fact]:
     """The ConfigMap with the roots that programs trust: trust-manager's, or one that several namespaces have."""
     for bundle in known.snapshot.all("Bundle"):
         if key := part(bundle, "spec", "target", "configMap").get("key"):
             yield Fact("internal_ca.bundle", place(bundle)[1], "the Bundle of trust-manager")
             yield Fact("internal_ca.bundle_key", str(key), "the Bundle of trust-manager")
     copies = Counter((name, key) for name, key, _ in trusted(known))
-    shared = [one for one, number in copies.items() if number > 1]
-    for name, key in sorted(shared, key=lambda one: ("internal" not in one[0], one))[:1]:
+    shared = [location for location, number in copies.items() if number > 1]
+    for name, key in sorted(shared, key=lambda location: ("internal" not in location[0], location))[:1]:
         yield Fact(
             "internal_ca.bundle", name, "a ConfigMap with certificates in several namespaces", guess=True
         )
@@ -202,8 +214,8 @@ def _bundle(known: Known) -> Iterator[Fact]:
 
 def trusted(known: Known) -> Iterator[tuple[str, str, str]]:
     """Yield the ConfigMaps with root certificates: name, key and content, without Kubernetes' own."""
-    for item in known.snapshot.all("ConfigMap"):
-        name, data = place(item)[1], part(item, "data")
+    for configmap in known.snapshot.all("ConfigMap"):
+        name, data = place(configmap)[1], part(configmap, "data")
         for key, text in data.items():
             is_root = key.endswith((".crt", ".pem")) and name != "kube-root-ca.crt"
             if is_root and "-----BEGIN CERTIFICATE-----" in str(text):

@@ -16,7 +16,7 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.fields import place
 
-_SAFE = frozenset(
+_SAFE_SYSCTLS = frozenset(
     {
         "kernel.shm_rmid_forced",
         "net.ipv4.ip_local_port_range",
@@ -33,7 +33,7 @@ _SAFE = frozenset(
     }
 )
 """The sysctls that every kubelet allows."""
-_USUAL = (24, 16, 12, 8)
+_COMMON_PREFIX_LENGTHS = (24, 16, 12, 8)
 """Usual lengths of a network's prefix."""
 _OPTIONS = {"--cluster-cidr": "pod_network", "--service-cluster-ip-range": "service_network"}
 """Options of the control plane's static pods."""
@@ -48,36 +48,38 @@ _PATTERNS = {
 
 def addresses(known: Known) -> tuple[str, ...]:
     """Return the address of each node, those of the control plane first."""
-    return tuple(filter(None, map(address_of, _sorted(known))))
+    return tuple(filter(None, map(address_of, _sort_nodes(known))))
 
 
-def _sorted(known: Known) -> list[JsonObject]:
-    return sorted(known.snapshot.all("Node"), key=lambda one: (not is_control_plane(one), place(one)[1]))
+def _sort_nodes(known: Known) -> list[JsonObject]:
+    return sorted(known.snapshot.all("Node"), key=lambda node: (not is_control_plane(node), place(node)[1]))
 
 
 def nodes(known: Known) -> Iterator[Fact]:
     """The nodes, their roles and addresses, and what supervises their services."""
-    found = _sorted(known)
+    sorted_nodes = _sort_nodes(known)
     tables = [
         {
-            "name": place(one)[1],
-            "role": CONTROLPLANE if is_control_plane(one) else WORKER,
-            "address": address_of(one),
+            "name": place(node)[1],
+            "role": CONTROLPLANE if is_control_plane(node) else WORKER,
+            "address": address_of(node),
         }
-        for one in found
+        for node in sorted_nodes
     ]
     if tables:
         yield Fact("nodes", tables, "the Node objects")
     if runs_talos(known):
-        yield Fact("node.services", "talos", _system(found[0]))
+        yield Fact("node.services", "talos", _get_os_image(sorted_nodes[0]))
     pods = known.snapshot.all("Pod")
-    asked = (str(each["name"]) for pod in pods for each in parts(pod, "spec", "securityContext", "sysctls"))
-    if unsafe := sorted(set(asked) - _SAFE):
+    sysctls = (
+        str(sysctl["name"]) for pod in pods for sysctl in parts(pod, "spec", "securityContext", "sysctls")
+    )
+    if unsafe := sorted(set(sysctls) - _SAFE_SYSCTLS):
         yield Fact("node.unsafe_sysctls", unsafe, "the pods that set them")
     interfaces = {
         str(name)
-        for one in known.snapshot.all("L2Advertisement")
-        for name in part(one, "spec").get("interfaces") or ()
+        for advertisement in known.snapshot.all("L2Advertisement")
+        for name in part(advertisement, "spec").get("interfaces") or ()
     }
     for name in interfaces if len(interfaces) == 1 else ():
         yield Fact("node.interface", name, "MetalLB's L2Advertisement")
@@ -90,36 +92,38 @@ def runs_talos(known: Known) -> bool:
 
 def talos_nodes(known: Known) -> list[JsonObject]:
     """Return the nodes that run Talos."""
-    return [node for node in known.snapshot.all("Node") if _system(node).startswith("Talos")]
+    return [node for node in known.snapshot.all("Node") if _get_os_image(node).startswith("Talos")]
 
 
 def optional_nodes(known: Known) -> Iterator[Fact]:
     """Suggest unreachable workers as optional nodes. Only the user knows whether they are broken."""
-    workers = (node for node in _sorted(known) if not is_control_plane(node))
-    if away := [place(node)[1] for node in workers if condition(node, "Ready").get("status") == "Unknown"]:
+    workers = (node for node in _sort_nodes(known) if not is_control_plane(node))
+    if unreachable := [
+        place(node)[1] for node in workers if condition(node, "Ready").get("status") == "Unknown"
+    ]:
         yield Fact(
             "cluster.optional_nodes",
-            away,
+            unreachable,
             "these nodes are unreachable; list them only if they may be offline, like laptops",
             guess=True,
         )
 
 
-def _system(node: JsonObject) -> str:
+def _get_os_image(node: JsonObject) -> str:
     return str(part(node, "status", "nodeInfo").get("osImage", ""))
 
 
 def pools(known: Known) -> Iterator[Fact]:
     """Yield the MetalLB address pools that have IPv4 addresses."""
-    found = sorted(known.snapshot.all("IPAddressPool"), key=place)
+    sorted_pools = sorted(known.snapshot.all("IPAddressPool"), key=place)
     tables = [
         {
-            "name": place(one)[1],
+            "name": place(pool)[1],
             "addresses": addresses,
-            "auto_assign": part(one, "spec").get("autoAssign", True),
+            "auto_assign": part(pool, "spec").get("autoAssign", True),
         }
-        for one in found
-        if (addresses := _ranges(one))
+        for pool in sorted_pools
+        if (addresses := _list_ipv4_ranges(pool))
     ]
     if tables:
         yield Fact("pools", tables, "the IPAddressPools")
@@ -127,25 +131,28 @@ def pools(known: Known) -> Iterator[Fact]:
 
 def vips(known: Known) -> Iterator[Fact]:
     """The virtual IP addresses, and the route that leads to them."""
-    nodes_ = {address_of(one) for one in known.snapshot.all("Node")}
+    node_addresses = {address_of(node) for node in known.snapshot.all("Node")}
     api = urlsplit(known.cluster.server).hostname or ""
-    joined = known.cluster.configmap("kube-system", "kubeadm-config").get("ClusterConfiguration", "")
-    endpoint = re.search(r"controlPlaneEndpoint:\s*\"?([\d.]+)", joined)
-    ends = [*_ends(known)]
+    kubeadm_config = known.cluster.configmap("kube-system", "kubeadm-config").get("ClusterConfiguration", "")
+    endpoint = re.search(r"controlPlaneEndpoint:\s*\"?([\d.]+)", kubeadm_config)
+    routed_addresses = [*_list_pool_bounds(known)]
     for address, source in (
         (api, "the kubeconfig's server"),
         (endpoint[1] if endpoint else "", "kubeadm-config"),
     ):
-        if is_ipv4(address) and address not in nodes_ and not IPv4Address(address).is_loopback:
+        if is_ipv4(address) and address not in node_addresses and not IPv4Address(address).is_loopback:
             yield Fact("vips.api", address, source)
-            ends.append(IPv4Address(address))
+            routed_addresses.append(IPv4Address(address))
             break
     for key, product in (("ingress", "ingress"), ("dns", "powerdns")):
         for service, address in known.balancers(product):
             yield Fact(f"vips.{key}", address, f"the Service {'/'.join(place(service))}")
-    if ends:
+    if routed_addresses:
         yield Fact(
-            "routes.advertised", str(around(ends)), "the smallest network with these addresses", guess=True
+            "routes.advertised",
+            str(around(routed_addresses)),
+            "the smallest network with these addresses",
+            guess=True,
         )
 
 
@@ -155,17 +162,19 @@ def ranges(known: Known) -> Iterator[Fact]:
     The pod network is not inferred from per-node CIDRs, because capacity checks would then rely on a guess.
     """
     cluster = known.cluster
-    machines = [IPv4Address(address_of(one)) for one in cluster.snapshot.all("Node") if address_of(one)]
+    machines = [IPv4Address(address_of(node)) for node in cluster.snapshot.all("Node") if address_of(node)]
     if machines:
-        lan = usual(around([*machines, *_ends(known)]))
+        lan = usual(around([*machines, *_list_pool_bounds(known)]))
         yield Fact("cluster.node_network", str(lan), "a usual network with all nodes and pools", guess=True)
-    yield from (fact for fact in _configured(known) if _has_the_pods(known, fact))
-    for item in cluster.snapshot.all("ServiceCIDR"):
-        for each in part(item, "spec").get("cidrs") or ():
-            yield from _network("service_network", each, f"the ServiceCIDR {place(item)[1]}")
+    yield from (fact for fact in _discover_configured_networks(known) if _matches_pod_ips(known, fact))
+    for service_cidr in cluster.snapshot.all("ServiceCIDR"):
+        for cidr in part(service_cidr, "spec").get("cidrs") or ():
+            yield from _make_network_fact(
+                "service_network", cidr, f"the ServiceCIDR {place(service_cidr)[1]}"
+            )
 
 
-def _has_the_pods(known: Known, fact: Fact) -> bool:
+def _matches_pod_ips(known: Known, fact: Fact) -> bool:
     """Check a pod CIDR against actual pod IPs: Calico, Cilium and cloud CNI plugins may ignore it."""
     if fact.key != "cluster.pod_network":
         return True
@@ -178,61 +187,68 @@ def _has_the_pods(known: Known, fact: Fact) -> bool:
     return all(IPv4Address(address) in network for address in addresses)
 
 
-def _configured(known: Known) -> Iterator[Fact]:
+def _discover_configured_networks(known: Known) -> Iterator[Fact]:
     """Yield the networks in the configuration of the control plane, of kube-proxy and of the CNI."""
     for pod in known.snapshot.all("Pod", "kube-system"):
-        words = (str(word) for one in parts(pod, "spec", "containers") for word in one.get("command") or ())
+        words = (
+            str(word)
+            for container in parts(pod, "spec", "containers")
+            for word in container.get("command") or ()
+        )
         for option, _, value in (word.partition("=") for word in words):
             if option in _OPTIONS:
-                for each in value.split(","):
-                    yield from _network(_OPTIONS[option], each, f"{option} of {place(pod)[1]}")
-    for item in known.snapshot.all("ConfigMap", "kube-system"):
-        text = "\n".join(f"{key}: {value}" for key, value in part(item, "data").items())
+                for cidr in value.split(","):
+                    yield from _make_network_fact(_OPTIONS[option], cidr, f"{option} of {place(pod)[1]}")
+    for configmap in known.snapshot.all("ConfigMap", "kube-system"):
+        text = "\n".join(f"{key}: {value}" for key, value in part(configmap, "data").items())
         for key, pattern in _PATTERNS.items():
-            for each in pattern.findall(text):
-                yield from _network(key, each, f"the ConfigMap {'/'.join(place(item))}")
+            for cidr in pattern.findall(text):
+                yield from _make_network_fact(key, cidr, f"the ConfigMap {'/'.join(place(configmap))}")
 
 
-def _network(key: str, network: str, source: str) -> Iterator[Fact]:
+def _make_network_fact(key: str, network: str, source: str) -> Iterator[Fact]:
     if ":" not in network:
         yield Fact(f"cluster.{key}", network, source)
 
 
 def around(addresses: Iterable[IPv4Address]) -> IPv4Network:
     """Return the smallest network with all these addresses."""
-    found = sorted(addresses)
-    network = IPv4Network(found[0])
-    while found[-1] not in network:
+    ordered = sorted(addresses)
+    network = IPv4Network(ordered[0])
+    while ordered[-1] not in network:
         network = network.supernet()
     return network
 
 
 def usual(network: IPv4Network) -> IPv4Network:
     """Return the smallest network of a usual length that contains this one."""
-    length = next((each for each in _USUAL if each <= network.prefixlen), network.prefixlen)
+    length = next(
+        (prefix_length for prefix_length in _COMMON_PREFIX_LENGTHS if prefix_length <= network.prefixlen),
+        network.prefixlen,
+    )
     return network.supernet(new_prefix=length)
 
 
-def _ends(known: Known) -> Iterator[IPv4Address]:
+def _list_pool_bounds(known: Known) -> Iterator[IPv4Address]:
     """Yield the first and the last address of each part of MetalLB's pools."""
     for pool in known.snapshot.all("IPAddressPool"):
-        for each in _ranges(pool):
-            first, _, last = each.partition("-")
+        for address_range in _list_ipv4_ranges(pool):
+            first, _, last = address_range.partition("-")
             if last:
                 yield from (IPv4Address(first.strip()), IPv4Address(last.strip()))
             else:
                 yield from (IPv4Network(first)[0], IPv4Network(first)[-1])
 
 
-def _ranges(pool: JsonObject) -> list[str]:
+def _list_ipv4_ranges(pool: JsonObject) -> list[str]:
     """Return the IPv4 parts of a pool. MetalLB ignores the host bits of a network."""
-    found = list[str]()
-    for each in part(pool, "spec").get("addresses") or ():
-        first, dash, last = (word.strip() for word in str(each).partition("-"))
+    ipv4_ranges = list[str]()
+    for address_range in part(pool, "spec").get("addresses") or ():
+        first, dash, last = (word.strip() for word in str(address_range).partition("-"))
         with suppress(ValueError):  # IPv6
             ends = f"{IPv4Address(first)}-{IPv4Address(last)}" if dash else ""
-            found.append(ends or str(IPv4Network(first, strict=False)))
-    return found
+            ipv4_ranges.append(ends or str(IPv4Network(first, strict=False)))
+    return ipv4_ranges
 
 
 def is_control_plane(node: JsonObject) -> bool:
@@ -242,5 +258,9 @@ def is_control_plane(node: JsonObject) -> bool:
 
 def address_of(node: JsonObject) -> str:
     """Return the first internal IPv4 address of a Node; "" without one."""
-    found = (one["address"] for one in parts(node, "status", "addresses") if one.get("type") == "InternalIP")
-    return next((str(one) for one in found if is_ipv4(str(one))), "")
+    internal_ips = (
+        address["address"]
+        for address in parts(node, "status", "addresses")
+        if address.get("type") == "InternalIP"
+    )
+    return next((str(address) for address in internal_ips if is_ipv4(str(address))), "")

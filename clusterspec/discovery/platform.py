@@ -25,21 +25,21 @@ _WEBSITES: Mapping[str, str] = {"vectorim/element-web": "element", "firecrawl/fi
 
 def of_services(known: Known) -> Iterator[Fact]:
     """The namespaces, host names and workloads of the services that were recognised."""
-    found = {
+    services = {
         "identity" if name in PROVIDERS else name: (name, workload)
         for name, workload in known.products.items()
         if (name not in PROVIDERS or name == known.provider) and _serves_its_api(known, name)
     }
-    alike = candidates(known.workloads)
-    for service, (product, workload) in found.items():
-        others = tuple(map(str, alike[product][1:]))
+    matches = candidates(known.workloads)
+    for service, (product, workload) in services.items():
+        others = tuple(map(str, matches[product][1:]))
         yield Fact(f"services.{service}.namespace", workload.namespace, str(workload), others=others)
         # Routes alone do not identify an identity provider's host; see `provider_host`.
         if service != "identity":
-            yield from _host(known, service)
+            yield from _discover_host(known, service)
         if workload.name != service and workload.kind != "StatefulSet":
             yield Fact(f"services.{service}.workload", workload.name)
-    sites = list(_test_websites(known))
+    sites = list(_find_test_websites(known))
     for workload, host in sites[:1]:
         yield Fact("services.test-app.namespace", workload.namespace, str(workload))
         source = "its name suggests a test website"
@@ -47,12 +47,12 @@ def of_services(known: Known) -> Iterator[Fact]:
         yield Fact("services.test-app.workload", workload.name)
 
 
-def _host(known: Known, service: str) -> Iterator[Fact]:
+def _discover_host(known: Known, service: str) -> Iterator[Fact]:
     # Clients reach the registry of Harbor through its core.
     product = "harbor" if service == "registry" and not known.host(service) else service
     if host := known.host(product):
-        equals = (other for other in known.hosts(product) if other.count(".") == host.count("."))
-        yield Fact(f"services.{service}.host", host).tied_with(equals)
+        alternatives = (other for other in known.hosts(product) if other.count(".") == host.count("."))
+        yield Fact(f"services.{service}.host", host).tied_with(alternatives)
 
 
 def _serves_its_api(known: Known, product: str) -> bool:
@@ -66,14 +66,14 @@ def of_websites(known: Known) -> Iterator[Fact]:
     matrix = known.products.get("matrix")
     for host in hosts_of(known.cluster, matrix) if matrix else ():
         if matrix and host != known.host("matrix"):
-            yield from _website("federation", matrix, host, public=True)
+            yield from _make_website_facts("federation", matrix, host, public=True)
     for workload in known.workloads:
         for name in (_WEBSITES[image] for image in workload.images if image in _WEBSITES):
             for host in hosts_of(known.cluster, workload):
-                yield from _website(name, workload, host, public=name == "element")
+                yield from _make_website_facts(name, workload, host, public=name == "element")
 
 
-def _website(name: str, workload: Workload, host: str, *, public: bool) -> Iterator[Fact]:
+def _make_website_facts(name: str, workload: Workload, host: str, *, public: bool) -> Iterator[Fact]:
     yield Fact(f"services.{name}.namespace", workload.namespace, str(workload))
     yield Fact(f"services.{name}.host", host)
     if workload.name != name:
@@ -82,9 +82,9 @@ def _website(name: str, workload: Workload, host: str, *, public: bool) -> Itera
         yield Fact(f"services.{name}.public_paths", ["/"], "Matrix has a login of its own")
 
 
-def _test_websites(known: Known) -> Iterator[tuple[Workload, str]]:
+def _find_test_websites(known: Known) -> Iterator[tuple[Workload, str]]:
     """Yield the workloads and hosts of websites that have "test" in a name and are not a known product."""
-    products = {(one.namespace, one.name) for one in known.products.values()}
+    products = {(product.namespace, product.name) for product in known.products.values()}
     for workload in known.workloads:
         hosts = hosts_of(known.cluster, workload)
         # The zone's own name may have the word too.
@@ -99,11 +99,14 @@ def _test_websites(known: Known) -> Iterator[tuple[Workload, str]]:
 
 def of_ingress(known: Known) -> Iterator[Fact]:
     """The ingress controller's class, replicas and pods."""
-    classes = [ingresses.ingress_class(one) for one in known.snapshot.all("IngressClass")]
-    likely = [one for one in classes if one.default] or classes
-    yield from first_of("ingress.class_name", ((one.name, f"the IngressClass {one.name}") for one in likely))
+    classes = [ingresses.ingress_class(manifest) for manifest in known.snapshot.all("IngressClass")]
+    likely = [ingress_class for ingress_class in classes if ingress_class.default] or classes
+    yield from first_of(
+        "ingress.class_name",
+        ((ingress_class.name, f"the IngressClass {ingress_class.name}") for ingress_class in likely),
+    )
     if workload := known.products.get("ingress"):
-        yield Fact("ingress.replicas", _replicas(workload), str(workload))
+        yield Fact("ingress.replicas", _get_replicas(workload), str(workload))
         if workload.labels.get("app.kubernetes.io/name") == "ingress-nginx":
             yield Fact("ingress.pods", _DEFAULT_PODS, str(workload))
         else:
@@ -135,47 +138,51 @@ def of_vault(known: Known) -> Iterator[Fact]:
     """Vault's servers, and the mount of its secrets."""
     if workload := known.products.get("vault"):
         yield Fact("vault.workload", workload.name, str(workload))
-        yield Fact("vault.servers", _replicas(workload), str(workload))
-    for one in known.snapshot.all("ClusterSecretStore"):
-        if mount := part(one, "spec", "provider", "vault").get("path"):
-            yield Fact("vault.engine", str(mount), f"the ClusterSecretStore {place(one)[1]}")
+        yield Fact("vault.servers", _get_replicas(workload), str(workload))
+    for store in known.snapshot.all("ClusterSecretStore"):
+        if mount := part(store, "spec", "provider", "vault").get("path"):
+            yield Fact("vault.engine", str(mount), f"the ClusterSecretStore {place(store)[1]}")
 
 
 def of_backups(known: Known) -> Iterator[Fact]:
     """The CronJobs that take snapshots every day."""
-    for item in known.snapshot.all("CronJob"):
-        if not _DAILY.fullmatch(str(part(item, "spec").get("schedule", "")).strip()):
+    for cron_job in known.snapshot.all("CronJob"):
+        if not _DAILY.fullmatch(str(part(cron_job, "spec").get("schedule", "")).strip()):
             continue
-        pod = part(item, "spec", "jobTemplate", "spec", "template", "spec")
+        pod = part(cron_job, "spec", "jobTemplate", "spec", "template", "spec")
         for store, command in _SNAPSHOTS.items():
-            if re.search(command, _commands(pod), re.DOTALL):
-                yield Fact(f"backups.{store}", "/".join(place(item)), f"the CronJob {'/'.join(place(item))}")
+            if re.search(command, _join_commands(pod), re.DOTALL):
+                yield Fact(
+                    f"backups.{store}", "/".join(place(cron_job)), f"the CronJob {'/'.join(place(cron_job))}"
+                )
 
 
 def of_registry(known: Known) -> Iterator[Fact]:
     """The registries that the platform's registry caches, where its configuration names one."""
-    for one in known.settings("registry", r"proxy\.remoteurl|REGISTRY_PROXY_REMOTEURL"):
-        host = one.value.partition("://")[2].partition("/")[0].rpartition("@")[2]
-        yield Fact("registry.mirrored", ["docker.io" if host.endswith("docker.io") else host], one.source)
+    for setting in known.settings("registry", r"proxy\.remoteurl|REGISTRY_PROXY_REMOTEURL"):
+        host = setting.value.partition("://")[2].partition("/")[0].rpartition("@")[2]
+        yield Fact("registry.mirrored", ["docker.io" if host.endswith("docker.io") else host], setting.source)
 
 
 def of_probe(known: Known) -> Iterator[Fact]:
     """The DaemonSet that runs a shell on each node."""
     for workload in known.workloads:
-        idle = re.search(r"\bsleep\b", _commands(workload.pod))
-        shares = workload.pod.get("hostPID") and workload.pod.get("hostNetwork")
-        if workload.kind == "DaemonSet" and idle and shares:
+        idle = re.search(r"\bsleep\b", _join_commands(workload.pod))
+        uses_host_namespaces = workload.pod.get("hostPID") and workload.pod.get("hostNetwork")
+        if workload.kind == "DaemonSet" and idle and uses_host_namespaces:
             yield Fact("probe.namespace", workload.namespace, str(workload))
             yield Fact("probe.daemonset", workload.name, str(workload))
             yield Fact("probe.image", str(workload.containers[0].get("image")), str(workload))
 
 
-def _commands(pod: JsonObject) -> str:
+def _join_commands(pod: JsonObject) -> str:
     containers = [*parts(pod, "containers"), *parts(pod, "initContainers")]
     return "\n".join(
-        str(word) for one in containers for word in (*(one.get("command") or ()), *(one.get("args") or ()))
+        str(word)
+        for container in containers
+        for word in (*(container.get("command") or ()), *(container.get("args") or ()))
     )
 
 
-def _replicas(workload: Workload) -> int:
+def _get_replicas(workload: Workload) -> int:
     return int(part(workload.body, "spec").get("replicas", 1))

@@ -16,46 +16,51 @@ from clusterspec.probes.vantage import Vantage
 
 KEY = "services.identity.host"
 _TIMEOUT_SECONDS = 3.0
-_AT_ONCE = 16
-_OF_THE_PROXY = "/outpost.goauthentik.io"
+_MAX_CONCURRENCY = 16
+_OUTPOST_PATH = "/outpost.goauthentik.io"
 """With forward authentication, an application's host passes only this path to authentik."""
-_OWN_NAME = "KC_HOSTNAME|KC_HOSTNAME_URL|AUTHENTIK_HOST|AUTHENTIK_HOST_BROWSER"
+_HOSTNAME_SETTINGS = "KC_HOSTNAME|KC_HOSTNAME_URL|AUTHENTIK_HOST|AUTHENTIK_HOST_BROWSER"
 _ISSUER = re.compile(r"https://([\w.-]+)(?::\d+)?(?:/auth)?/(?:realms|application/o)/")
 
 
 def of_provider(known: Known, vantage: Vantage, targets: Collection[str]) -> Fact | None:
     """Return the provider's host, as a guess if ambiguous. `targets` are observed login redirect hosts."""
-    hosts = [host for host in known.hosts(known.provider) if not _has_only_the_proxy(known, host)]
+    hosts = [host for host in known.hosts(known.provider) if not _is_outpost_only(known, host)]
     if confirmed := [host for host in hosts if host in targets]:
         return Fact(KEY, confirmed[0], "logins lead there").tied_with(confirmed)
-    stranger = Stranger(vantage, None, frozenset(known.published), _TIMEOUT_SECONDS)
-    leads = at_once(lambda host: stranger.entrance(f"https://{host}/").provider, hosts, most=_AT_ONCE)
-    if confirmed := [host for host in hosts if host in leads.values()]:
+    client = Stranger(vantage, None, frozenset(known.published), _TIMEOUT_SECONDS)
+    redirects = at_once(
+        lambda host: client.entrance(f"https://{host}/").provider, hosts, most=_MAX_CONCURRENCY
+    )
+    if confirmed := [host for host in hosts if host in redirects.values()]:
         return Fact(KEY, confirmed[0], "logins lead there").tied_with(confirmed)
     # A host whose login leads elsewhere is an application's.
-    hosts = [host for host in hosts if not leads[host]]
-    named = {host: source for host, source in _named(known) if host in hosts}
-    for host, source in named.items():
-        return Fact(KEY, host, source).tied_with(named)
+    hosts = [host for host in hosts if not redirects[host]]
+    configured_hosts = {host: source for host, source in _find_configured_hosts(known) if host in hosts}
+    for host, source in configured_hosts.items():
+        return Fact(KEY, host, source).tied_with(configured_hosts)
     if not hosts:
         return None
     source = f"no login was seen to lead there, but it leads to {known.products[known.provider]}"
     return Fact(KEY, hosts[0], source, guess=len(hosts) > 1, assumed=True).tied_with(hosts)
 
 
-def _has_only_the_proxy(known: Known, host: str) -> bool:
+def _is_outpost_only(known: Known, host: str) -> bool:
     workload = known.products[known.provider]
-    own = {place(service) for service in services_of(known.cluster, workload)}
+    provider_services = {place(service) for service in services_of(known.cluster, workload)}
     return all(
-        path.value.startswith(_OF_THE_PROXY)
+        path.value.startswith(_OUTPOST_PATH)
         for path in known.published[host].paths
-        if any((backend.service.namespace, backend.service.name) in own for backend in path.backends)
+        if any(
+            (backend.service.namespace, backend.service.name) in provider_services
+            for backend in path.backends
+        )
     )
 
 
-def _named(known: Known) -> Iterator[tuple[str, str]]:
+def _find_configured_hosts(known: Known) -> Iterator[tuple[str, str]]:
     """Yield the hosts that settings give as the provider's, each with its source."""
-    for setting in known.settings(known.provider, _OWN_NAME):
+    for setting in known.settings(known.provider, _HOSTNAME_SETTINGS):
         yield re.split("[:/]", setting.value.rpartition("://")[2])[0], setting.source
     for workload in known.workloads:
         for setting in settings(known.cluster, workload):

@@ -34,8 +34,8 @@ from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 
 PLACES_KEY, PROGRAMS_KEY = "out_of_reach.places", "out_of_reach.programs"
-_SECONDS = 3.0
-_MOST_NODES, _MOST_HOSTS = 32, 32
+_TIMEOUT_SECONDS = 3.0
+_MAX_NODES, _MAX_HOSTS = 32, 32
 _TALOS_PORT, _HTTPS_PORT, _HTTP_PORT = 50000, 443, 80
 _DENIED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _GIT_PORTS = {"http": 80, "https": 443, "ssh": 22}
@@ -54,63 +54,77 @@ class Workstation:
 
     def connects(self, port: int, host: str) -> bool:
         """Return whether a port accepts a connection."""
-        return isinstance(tcp.connect(self.vantage, host, port, _SECONDS), tcp.Connected)
+        return isinstance(tcp.connect(self.vantage, host, port, _TIMEOUT_SECONDS), tcp.Connected)
 
     def gets_api(self, address: str) -> bool:
         """Return whether the API server at this address accepts the kubeconfig, even if it is not ready."""
-        outcome = api_health(self.vantage, self.kubeconfig, address, _SECONDS).outcome
+        outcome = api_health(self.vantage, self.kubeconfig, address, _TIMEOUT_SECONDS).outcome
         return isinstance(outcome, HttpStatus) and outcome.status not in _DENIED
 
     def kubelet_status(self, node: str) -> int | None:
         """Return the status of a kubelet's health page through the API server; None without an answer."""
-        api = Api(self.kubeconfig, self.vantage, timeout=_SECONDS)
+        api = Api(self.kubeconfig, self.vantage, timeout=_TIMEOUT_SECONDS)
         reply = api.request("GET", f"/api/v1/nodes/{node}/proxy/healthz", what=f"the kubelet of {node}")
         return None if isinstance(reply, NetworkFailure) else reply.status
 
     def has(self, *names: str) -> bool:
         """Return whether one of these programs is installed."""
-        return not self.vantage.run(("sh", "-c", _FIND, "sh", *names), timeout=10 * _SECONDS).returncode
+        return not self.vantage.run(
+            ("sh", "-c", _FIND, "sh", *names), timeout=10 * _TIMEOUT_SECONDS
+        ).returncode
 
     def asks_talos(self, address: str) -> bool:
         """Return whether talosctl is installed, and gets an answer from a node."""
         with suppress(CannotObserve):
-            return isinstance(talos_api.version(self.vantage, address, self.talosconfig, 2 * _SECONDS), str)
+            return isinstance(
+                talos_api.version(self.vantage, address, self.talosconfig, 2 * _TIMEOUT_SECONDS), str
+            )
         return False
 
 
 def of_places(known: Known, workstation: Workstation) -> Iterator[Fact]:
     """Yield the unreachable endpoints. NotReady nodes are skipped, so they do not look like a firewall."""
-    tries = dict(_tries(known, workstation))
-    closed: set[Place] = {
-        name for name, works in at_once(lambda name: tries[name](), tries).items() if not works
+    probes = dict(_list_probes(known, workstation))
+    unreachable: set[Place] = {
+        name for name, works in at_once(lambda name: probes[name](), probes).items() if not works
     }
     # If the node network is reachable, an unresponsive VIP or website is a cluster failure.
-    if "kubelets" not in closed:
-        closed -= {"ingress-vip", "websites"}
-    if closed:
-        yield Fact(PLACES_KEY, sorted(closed), "unreachable from this machine; remove any that should be reachable")
+    if "kubelets" not in unreachable:
+        unreachable -= {"ingress-vip", "websites"}
+    if unreachable:
+        yield Fact(
+            PLACES_KEY,
+            sorted(unreachable),
+            "unreachable from this machine; remove any that should be reachable",
+        )
 
 
-def _tries(known: Known, workstation: Workstation) -> Iterator[tuple[Place, Callable[[], bool]]]:
+def _list_probes(known: Known, workstation: Workstation) -> Iterator[tuple[Place, Callable[[], bool]]]:
     nodes = _ready_nodes(known)
-    every, leading = _addresses(nodes), _addresses(filter(networks.is_control_plane, nodes))
+    node_addresses, control_plane_addresses = (
+        _addresses(nodes),
+        _addresses(filter(networks.is_control_plane, nodes)),
+    )
     vips = {fact.key: [str(fact.value)] for fact in networks.vips(known)}
     direct: dict[Place, tuple[Callable[[str], bool], list[str]]] = {
-        "api-servers": (workstation.gets_api, leading),
+        "api-servers": (workstation.gets_api, control_plane_addresses),
         "api-vip": (workstation.gets_api, vips.get("vips.api", [])),
-        "etcd": (partial(workstation.connects, ETCD_PORT), leading),
+        "etcd": (partial(workstation.connects, ETCD_PORT), control_plane_addresses),
         "ingress-vip": (partial(workstation.connects, _HTTPS_PORT), vips.get("vips.ingress", [])),
-        "kubelets": (partial(workstation.connects, KUBELET_PORT), every),
-        "talos": (partial(workstation.connects, _TALOS_PORT), every if networks.runs_talos(known) else []),
+        "kubelets": (partial(workstation.connects, KUBELET_PORT), node_addresses),
+        "talos": (
+            partial(workstation.connects, _TALOS_PORT),
+            node_addresses if networks.runs_talos(known) else [],
+        ),
     }
-    for name, (ask, addresses) in direct.items():
-        yield name, partial(_all_answer, ask, addresses)
+    for name, (probe, addresses) in direct.items():
+        yield name, partial(_can_reach_all, probe, addresses)
     if names := [place(node)[1] for node in nodes]:
         # A single unresponsive kubelet is a cluster failure. RBAC for nodes/proxy says nothing about exec.
-        yield "node-proxy", partial(_any_status, workstation, names, {HTTPStatus.OK})
-        yield "pods", partial(_any_status, workstation, names, {HTTPStatus.OK, HTTPStatus.FORBIDDEN})
-    if hosts := [name for name, host in known.published.items() if not host.is_wildcard][:_MOST_HOSTS]:
-        yield "websites", partial(_any_website, workstation, hosts)
+        yield "node-proxy", partial(_has_kubelet_status, workstation, names, {HTTPStatus.OK})
+        yield "pods", partial(_has_kubelet_status, workstation, names, {HTTPStatus.OK, HTTPStatus.FORBIDDEN})
+    if hosts := [name for name, host in known.published.items() if not host.is_wildcard][:_MAX_HOSTS]:
+        yield "websites", partial(_can_reach_any_website, workstation, hosts)
     if server := git_server(gitops.url(known)):
         yield "git-server", partial(workstation.connects, server[1], server[0])
 
@@ -119,28 +133,30 @@ def _addresses(nodes: Iterable[JsonObject]) -> list[str]:
     return [address for node in nodes if (address := networks.address_of(node))]
 
 
-def _all_answer(ask: Callable[[str], bool], addresses: Iterable[str]) -> bool:
+def _can_reach_all(probe: Callable[[str], bool], addresses: Iterable[str]) -> bool:
     """Return whether all addresses respond. Loopback does not count: it is the workstation itself."""
-    answers = at_once(lambda address: not IPv4Address(address).is_loopback and ask(address), addresses)
+    answers = at_once(lambda address: not IPv4Address(address).is_loopback and probe(address), addresses)
     return all(answers.values())
 
 
-def _any_website(workstation: Workstation, hosts: Iterable[str]) -> bool:
-    entrances = product((_HTTPS_PORT, _HTTP_PORT), hosts)
-    return any(at_once(lambda entrance: workstation.connects(*entrance), entrances).values())
+def _can_reach_any_website(workstation: Workstation, hosts: Iterable[str]) -> bool:
+    endpoints = product((_HTTPS_PORT, _HTTP_PORT), hosts)
+    return any(at_once(lambda endpoint: workstation.connects(*endpoint), endpoints).values())
 
 
-def _any_status(workstation: Workstation, nodes: Iterable[str], wanted: Iterable[int]) -> bool:
-    return not set(wanted).isdisjoint(at_once(workstation.kubelet_status, nodes).values())
+def _has_kubelet_status(workstation: Workstation, nodes: Iterable[str], statuses: Iterable[int]) -> bool:
+    return not set(statuses).isdisjoint(at_once(workstation.kubelet_status, nodes).values())
 
 
 def _ready_nodes(known: Known) -> list[JsonObject]:
     def is_ready(node: JsonObject) -> bool:
         conditions = parts(node, "status", "conditions")
-        return any((said.get("type"), said.get("status")) == ("Ready", "True") for said in conditions)
+        return any(
+            (condition.get("type"), condition.get("status")) == ("Ready", "True") for condition in conditions
+        )
 
     ready = filter(is_ready, known.snapshot.all("Node"))
-    return sorted(ready, key=lambda node: not networks.is_control_plane(node))[:_MOST_NODES]
+    return sorted(ready, key=lambda node: not networks.is_control_plane(node))[:_MAX_NODES]
 
 
 def git_server(url: str) -> tuple[str, int] | None:
@@ -154,7 +170,7 @@ def git_server(url: str) -> tuple[str, int] | None:
 
 def of_programs(known: Known, workstation: Workstation) -> Iterator[Fact]:
     """Yield missing programs, including talosctl without access and Chromium without the browser extra."""
-    tries: dict[Program, Callable[[], bool]] = {
+    probes: dict[Program, Callable[[], bool]] = {
         "certutil": partial(workstation.has, "certutil"),
         "chromium": lambda: (
             not extras.lacking("browser") and workstation.has("chromium-headless-shell", "chromium")
@@ -164,7 +180,7 @@ def of_programs(known: Known, workstation: Workstation) -> Iterator[Fact]:
     }
     if networks.runs_talos(known):
         addresses = _addresses(_ready_nodes(known)[:3])
-        tries["talosctl"] = lambda: any(at_once(workstation.asks_talos, addresses).values())
-    found = at_once(lambda name: tries[name](), tries)
-    if lacking := sorted(name for name, works in found.items() if not works):
-        yield Fact(PROGRAMS_KEY, lacking, "not usable on this machine; remove what you install")
+        probes["talosctl"] = lambda: any(at_once(workstation.asks_talos, addresses).values())
+    availability = at_once(lambda name: probes[name](), probes)
+    if missing := sorted(name for name, works in availability.items() if not works):
+        yield Fact(PROGRAMS_KEY, missing, "not usable on this machine; remove what you install")

@@ -44,16 +44,16 @@ def as_far_as_visible(
     except CannotObserve as error:
         if not is_forbidden(error):
             raise
-        change = "choose a readable namespace with --namespace, or another user with --context"
-        raise Problem(f"the namespace {namespace} is {error.because}", change) from error
+        advice = "choose a readable namespace with --namespace, or another user with --context"
+        raise Problem(f"the namespace {namespace} is {error.because}", advice) from error
 
 
 def visible(api: Api, config: Path, namespace: str) -> tuple[str, list[str]]:
     """Return the readable namespace ("" for all) and notes, for commands that take a snapshot later."""
 
     def probe_access(namespace: str) -> str:
-        within = f"/namespaces/{namespace}" if namespace else ""
-        api.get("the pods", f"/api/v1{within}/pods?limit=1", metadata=True)
+        path_prefix = f"/namespaces/{namespace}" if namespace else ""
+        api.get("the pods", f"/api/v1{path_prefix}/pods?limit=1", metadata=True)
         return namespace
 
     return as_far_as_visible(probe_access, api, config, namespace)

@@ -37,48 +37,56 @@ class Setting:
 
 def settings(cluster: Cluster, workload: Workload) -> tuple[Setting, ...]:
     """Return the settings of a workload, the most specific source first."""
-    return tuple(_settings(cluster, workload))
+    return tuple(_collect_settings(cluster, workload))
 
 
-def values(found: tuple[Setting, ...], pattern: str) -> tuple[Setting, ...]:
+def values(all_settings: tuple[Setting, ...], pattern: str) -> tuple[Setting, ...]:
     """Return the settings whose whole name, or its end after a separator, matches a pattern."""
-    wanted = re.compile(rf"(^|.*[._-])(?:{pattern})", re.IGNORECASE)
-    return tuple(one for one in found if one.value and wanted.fullmatch(one.name))
+    regex = re.compile(rf"(^|.*[._-])(?:{pattern})", re.IGNORECASE)
+    return tuple(setting for setting in all_settings if setting.value and regex.fullmatch(setting.name))
 
 
-def _settings(cluster: Cluster, workload: Workload) -> Iterator[Setting]:
+def _collect_settings(cluster: Cluster, workload: Workload) -> Iterator[Setting]:
     for container in workload.containers:
-        for each in parts(container, "env"):
-            if each.get("value"):
-                yield Setting(str(each["name"]), str(each["value"]), f"the environment of {workload}")
+        for variable in parts(container, "env"):
+            if variable.get("value"):
+                yield Setting(str(variable["name"]), str(variable["value"]), f"the environment of {workload}")
         words = [*(container.get("command") or ()), *(container.get("args") or ())]
         for name, value in options(shlex.join(map(str, words))):
             yield Setting(name, value, f"{name} of {workload}")
-    for name in _configmaps(workload):
+    for name in _list_configmaps(workload):
         for key, text in cluster.configmap(workload.namespace, name).items():
             source = f"the ConfigMap {workload.namespace}/{name}"
-            yield from (Setting(found, value, source) for found, value in _of_text(key, text))
+            yield from (
+                Setting(setting_name, value, source) for setting_name, value in _parse_config_file(key, text)
+            )
     release = part(workload.body, "metadata", "labels").get(flux.RELEASE)
-    for item in cluster.snapshot.all("HelmRelease") if release else ():
-        if place(item)[1] == release:
-            source = f"the HelmRelease {'/'.join(place(item))}"
-            yield from (Setting(name, value, source) for name, value in _flat(part(item, "spec", "values")))
+    for helm_release in cluster.snapshot.all("HelmRelease") if release else ():
+        if place(helm_release)[1] == release:
+            source = f"the HelmRelease {'/'.join(place(helm_release))}"
+            yield from (
+                Setting(name, value, source) for name, value in _flatten(part(helm_release, "spec", "values"))
+            )
 
 
-def _configmaps(workload: Workload) -> Iterator[str]:
+def _list_configmaps(workload: Workload) -> Iterator[str]:
     """Yield the names of the ConfigMaps that the pods use."""
     for volume in parts(workload.pod, "volumes"):
-        projected = (part(one, "configMap") for one in parts(volume, "projected", "sources"))
-        yield from (str(one["name"]) for one in (part(volume, "configMap"), *projected) if one.get("name"))
+        projected = (part(reference, "configMap") for reference in parts(volume, "projected", "sources"))
+        yield from (
+            str(reference["name"])
+            for reference in (part(volume, "configMap"), *projected)
+            if reference.get("name")
+        )
     for container in workload.containers:
         for source in parts(container, "envFrom"):
             if name := part(source, "configMapRef").get("name"):
                 yield str(name)
 
 
-def _of_text(file: str, text: str) -> Iterator[tuple[str, str]]:
+def _parse_config_file(file: str, text: str) -> Iterator[tuple[str, str]]:
     if file.endswith((".json", ".yaml", ".yml")):
-        yield from _flat(_parsed(text))
+        yield from _flatten(_parse_yaml(text))
         return
     yield file, text.strip()  # a ConfigMap for an environment has one value for each key
     yield from options(text)
@@ -90,14 +98,14 @@ def _of_text(file: str, text: str) -> Iterator[tuple[str, str]]:
             yield f"{section}{match[1]}", match[2].strip("\"'")
 
 
-def _parsed(text: str) -> Any:
+def _parse_yaml(text: str) -> Any:
     try:
         return yaml.safe_load(text)
     except yaml.YAMLError:
         return None
 
 
-def _flat(document: Any) -> Iterator[tuple[str, str]]:
+def _flatten(document: Any) -> Iterator[tuple[str, str]]:
     """Yield each value of a document by its path: "oidc_providers.0.idp_id"."""
     for path, value in walk(document):
         if value is not None and not isinstance(value, dict | list):

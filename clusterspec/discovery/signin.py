@@ -22,70 +22,76 @@ from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.websites import entrances
 
-_OF_A_PROVIDER = re.compile(r"issuer|oidc|openid|oauth|sso|authority|discover", re.IGNORECASE)
+_PROVIDER_SETTING = re.compile(r"issuer|oidc|openid|oauth|sso|authority|discover", re.IGNORECASE)
 _URL = re.compile(r"https://[\w.-]+(?::\d+)?(?:/[\w./~%-]*)?")
 _TIMEOUT_SECONDS = 3.0
-_AT_ONCE = 16
-_MOST_ISSUERS = 12
+_MAX_CONCURRENCY = 16
+_MAX_ISSUERS = 12
 
 
 def of_sign_in(known: Known, workstation: Vantage) -> Iterator[Fact]:
     """Yield `[sign_in]`. Hosts are probed as in a test run, so that a run can confirm the draft."""
-    stranger = Stranger(workstation, None, frozenset(known.published), _TIMEOUT_SECONDS)
-    found = list(at_once(stranger.entrance, entrances.addresses(known.published), most=_AT_ONCE).values())
-    leading = [entrance for entrance in found if entrance.provider in known.published]
-    if leading:
-        yield from _of_logins(stranger, leading)
+    client = Stranger(workstation, None, frozenset(known.published), _TIMEOUT_SECONDS)
+    login_pages = list(
+        at_once(client.entrance, entrances.addresses(known.published), most=_MAX_CONCURRENCY).values()
+    )
+    sso_pages = [entrance for entrance in login_pages if entrance.provider in known.published]
+    if sso_pages:
+        yield from _discover_from_redirects(client, sso_pages)
         return
-    answering = {entrance.host for entrance in found if entrance.outage is None}
+    responsive_hosts = {entrance.host for entrance in login_pages if entrance.outage is None}
     # Some applications can act as a provider too.
-    answering -= {known.host(name) for name in APPLICATIONS}
-    yield from _of_settings(stranger, known, answering) or _of_roots(stranger, answering)
+    responsive_hosts -= {known.host(name) for name in APPLICATIONS}
+    yield from _discover_from_settings(client, known, responsive_hosts) or _discover_from_root_urls(
+        client, responsive_hosts
+    )
 
 
-def _of_logins(stranger: Stranger, leading: list[Entrance]) -> Iterator[Fact]:
+def _discover_from_redirects(client: Stranger, sso_pages: list[Entrance]) -> Iterator[Fact]:
     """Choose the host that gets the most authorization requests, or else the most common login portal."""
-    requesting = [entrance for entrance in leading if entrance.request] or leading
-    votes = Counter(entrance.provider for entrance in requesting)
-    provider, *equals = (host for host, number in votes.items() if number == max(votes.values()))
-    first = next(entrance for entrance in requesting if entrance.provider == provider)
-    described = issuers.search(stranger, first)
-    if issuer := _issuer_of(described.document if described else None):
+    candidates = [entrance for entrance in sso_pages if entrance.request] or sso_pages
+    votes = Counter(entrance.provider for entrance in candidates)
+    provider, *alternatives = (host for host, count in votes.items() if count == max(votes.values()))
+    first = next(entrance for entrance in candidates if entrance.provider == provider)
+    metadata = issuers.search(client, first)
+    if issuer := _issuer_of(metadata.document if metadata else None):
         yield Fact(
             "sign_in.issuer", issuer, f"its discovery document, found by the login of {first.host}"
-        ).tied_with(equals)
+        ).tied_with(alternatives)
     else:
-        yield Fact("sign_in.provider", provider, f"the login of {first.host}").tied_with(equals)
-    if websites := entrances.websites(leading, provider):
+        yield Fact("sign_in.provider", provider, f"the login of {first.host}").tied_with(alternatives)
+    if websites := entrances.websites(sso_pages, provider):
         yield Fact(
             "sign_in.websites", [website.url for website in websites], f"their logins lead to {provider}"
         )
 
 
-def _of_settings(stranger: Stranger, known: Known, hosts: set[str]) -> list[Fact]:
+def _discover_from_settings(client: Stranger, known: Known, hosts: set[str]) -> list[Fact]:
     sources = {
         issuer: setting.source
         for workload in known.workloads
         for setting in settings(known.cluster, workload)
-        if _OF_A_PROVIDER.search(setting.name)
+        if _PROVIDER_SETTING.search(setting.name)
         for url in _URL.findall(setting.value)[:1]
         if host_of(url) in hosts
         for issuer in issuers.above(bare(url))
     }
-    served = _served(stranger, list(sources)[:_MOST_ISSUERS])
-    return [*first_of("sign_in.issuer", ((issuer, sources[asked]) for asked, issuer in served.items()))]
+    served = _fetch_issuers(client, list(sources)[:_MAX_ISSUERS])
+    return [*first_of("sign_in.issuer", ((issuer, sources[url]) for url, issuer in served.items()))]
 
 
-def _of_roots(stranger: Stranger, hosts: set[str]) -> list[Fact]:
-    served = _served(stranger, (f"https://{host}" for host in sorted(hosts)))
+def _discover_from_root_urls(client: Stranger, hosts: set[str]) -> list[Fact]:
+    served = _fetch_issuers(client, (f"https://{host}" for host in sorted(hosts)))
     source = "the only published host with a discovery document"
     return [Fact("sign_in.issuer", issuer, source) for issuer in served.values() if len(served) == 1]
 
 
-def _served(stranger: Stranger, candidates: Iterable[str]) -> dict[str, str]:
+def _fetch_issuers(client: Stranger, candidates: Iterable[str]) -> dict[str, str]:
     """Map each candidate URL that serves a valid discovery document to its issuer."""
-    documents = at_once(lambda asked: issuers.described(stranger, asked).document, candidates, most=_AT_ONCE)
-    return {asked: issuer for asked, document in documents.items() if (issuer := _issuer_of(document))}
+    documents = at_once(
+        lambda url: issuers.described(client, url).document, candidates, most=_MAX_CONCURRENCY
+    )
+    return {url: issuer for url, document in documents.items() if (issuer := _issuer_of(document))}
 
 
 def _issuer_of(document: object) -> str:

@@ -18,7 +18,7 @@ from clusterspec.jsonobjects import part
 from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster.kubeapi import Api
 
-_BRIEFLY = Waiting(within=3.0, every=1.5)
+_SHORT_TIMEOUT = Waiting(within=3.0, every=1.5)
 """A check reports the current state, so it waits only for momentary conditions."""
 
 
@@ -38,29 +38,33 @@ def with_network(sources: Sources, api: Api, namespace: str = "", notes: Iterabl
     """
     notes = list(notes)
     cluster = Cluster.of(api, {} if namespace else KINDS)
-    found = draft.given(sources, cluster) if namespace else draft.facts_of(sources, cluster, notes)
-    return Survey(_inventory(sources, found), namespace, tuple(notes))
+    discovered_facts = draft.given(sources, cluster) if namespace else draft.facts_of(sources, cluster, notes)
+    return Survey(_build_inventory(sources, discovered_facts), namespace, tuple(notes))
 
 
 def of_snapshot(sources: Sources, snapshot: Objects, version: str) -> Inventory:
     """Build the minimal inventory that selects the ``@health`` scenarios, without sending requests."""
     identity = part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
     cluster = Cluster(snapshot, version=version, identity=str(identity))
-    found = draft.given(sources, cluster) if snapshot.namespace else _of_the_api(sources, Known.of(cluster))
-    return _inventory(sources, found)
+    discovered_facts = (
+        draft.given(sources, cluster)
+        if snapshot.namespace
+        else _discover_from_snapshot(sources, Known.of(cluster))
+    )
+    return _build_inventory(sources, discovered_facts)
 
 
-def _inventory(sources: Sources, found: Iterable[Fact]) -> Inventory:
-    facts = (one for one in found if not one.key.endswith(".kubernetes_secret"))
+def _build_inventory(sources: Sources, discovered_facts: Iterable[Fact]) -> Inventory:
+    facts = (fact for fact in discovered_facts if not fact.key.endswith(".kubernetes_secret"))
     inventory = checked(tomllib.loads(draft.written(facts, sources.path).text), sources.path)
-    return replace(inventory, patience=dict.fromkeys(inventory.patience, _BRIEFLY))
+    return replace(inventory, patience=dict.fromkeys(inventory.patience, _SHORT_TIMEOUT))
 
 
-def _of_the_api(sources: Sources, known: Known) -> Iterator[Fact]:
+def _discover_from_snapshot(sources: Sources, known: Known) -> Iterator[Fact]:
     yield from draft.given(sources, known.cluster)
-    yield from (one for one in networks.nodes(known) if one.key == "nodes")
+    yield from (fact for fact in networks.nodes(known) if fact.key == "nodes")
     yield from gitops.of_flux(known)
     if "ClusterSecretStore" in known.snapshot.complete:
         yield from (
-            one for one in platform.of_services(known) if one.key.startswith("services.external-secrets.")
+            fact for fact in platform.of_services(known) if fact.key.startswith("services.external-secrets.")
         )

@@ -9,7 +9,7 @@ from clusterspec.discovery import networks
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.workloads import hosts_of
 
-_IN_PLACE_OF: Mapping[str, str] = {
+_ALTERNATIVES: Mapping[str, str] = {
     "[metrics] describes only Prometheus": "cortex mimir thanos victoria-metrics vmselect vmsingle",
     "[logs] describes only Loki and VictoriaLogs": "elasticsearch graylog openobserve opensearch",
     "[traces] describes only Jaeger and Tempo": "victoria-traces zipkin",
@@ -28,14 +28,14 @@ _IN_PLACE_OF: Mapping[str, str] = {
 def seen(known: Known) -> Iterator[str]:
     """Yield a line for each unsupported product, and one for the websites of all other applications."""
     explained = set(known.products.values())
-    for why, programs in _IN_PLACE_OF.items():
+    for explanation, programs in _ALTERNATIVES.items():
         for program in programs.split():
-            if found := [workload for workload in known.workloads if program in workload.names]:
-                explained.update(found)
-                yield f"{program} ({found[0]}): {why}"
-    talos, every = networks.talos_nodes(known), known.snapshot.all("Node")
-    if 0 < len(talos) < len(every):
-        yield f"Talos on {len(talos)} of {len(every)} nodes: its scenarios need it on every node"
+            if matches := [workload for workload in known.workloads if program in workload.names]:
+                explained.update(matches)
+                yield f"{program} ({matches[0]}): {explanation}"
+    talos, all_nodes = networks.talos_nodes(known), known.snapshot.all("Node")
+    if 0 < len(talos) < len(all_nodes):
+        yield f"Talos on {len(talos)} of {len(all_nodes)} nodes: its scenarios need it on every node"
     others = (workload for workload in known.workloads if workload not in explained)
     if hosts := sorted({host for workload in others for host in hosts_of(known.cluster, workload)}):
         yield f"the applications at {text.listed(hosts)}: only the generic website checks apply"

@@ -51,7 +51,9 @@ class Workload:
 
 def workloads(cluster: Cluster) -> tuple[Workload, ...]:
     """Return all workloads."""
-    return tuple(_workload(kind, item) for kind in _KINDS for item in cluster.snapshot.all(kind))
+    return tuple(
+        _parse_workload(kind, manifest) for kind in _KINDS for manifest in cluster.snapshot.all(kind)
+    )
 
 
 def services_of(cluster: Cluster, workload: Workload) -> Iterator[JsonObject]:
@@ -76,27 +78,27 @@ def hosts_of(cluster: Cluster, workload: Workload) -> tuple[str, ...]:
 def addresses_of(service: JsonObject) -> tuple[str, ...]:
     """Return the addresses of a Service's load balancer."""
     assigned = parts(service, "status", "loadBalancer", "ingress")
-    return tuple(str(one["ip"]) for one in assigned if one.get("ip"))
+    return tuple(str(ingress["ip"]) for ingress in assigned if ingress.get("ip"))
 
 
-def _workload(kind: str, item: JsonObject) -> Workload:
-    namespace, name = place(item)
-    template = part(item, "spec", "template")
+def _parse_workload(kind: str, manifest: JsonObject) -> Workload:
+    namespace, name = place(manifest)
+    template = part(manifest, "spec", "template")
     labels = part(template, "metadata", "labels")
-    every = {**part(item, "metadata", "labels"), **labels}
+    all_labels = {**part(manifest, "metadata", "labels"), **labels}
     containers = parts(template, "spec", "containers")
     return Workload(
         kind=kind,
         namespace=namespace,
         name=name,
-        words=frozenset(str(every[key]) for key in _LABELS if every.get(key)),
-        images=tuple(_bare(str(one.get("image", ""))) for one in containers),
+        words=frozenset(str(all_labels[key]) for key in _LABELS if all_labels.get(key)),
+        images=tuple(_strip_image_name(str(container.get("image", ""))) for container in containers),
         labels=labels,
-        body=item,
+        body=manifest,
     )
 
 
-def _bare(image: str) -> str:
+def _strip_image_name(image: str) -> str:
     """Return an image's name without registry, tag and digest: "quay.io/metallb/speaker:v1" is "metallb/speaker"."""
     first, slash, rest = image.partition("@")[0].partition("/")
     path = (
