@@ -1,1 +1,1 @@
-"""Measurements of labs, sign-ins, decisions, zone transfers and websites."""
+"""Benchmarks of lab builds, logins, repository checks, zone transfers and websites."""

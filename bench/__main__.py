@@ -37,15 +37,15 @@ PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]
 
 
 def main() -> int:
-    """Measure one part; 1 if that is not possible."""
+    """Run one benchmark. Return 1 if it cannot run."""
     parser = argparse.ArgumentParser(prog="python -m bench", description=__doc__)
     parser.add_argument("part", nargs="?", choices=PARTS, default="builds")
     parser.add_argument("--runs", type=int, default=3, help="number of measurements (3)")
     parser.add_argument("--inventory", type=Path, help="inventory of a running lab")
-    parser.add_argument("--repository", type=Path, help="checkout for decisions")
-    parser.add_argument("--recorded", type=Path, help="recorded run for fleet (the newest)")
-    parser.add_argument("--clusters", type=int, default=1000, help="clusters of fleet (1000)")
-    parser.add_argument("--nights", type=int, default=90, help="nights of fleet (90)")
+    parser.add_argument("--repository", type=Path, help="repository checkout for the decisions benchmark")
+    parser.add_argument("--recorded", type=Path, help="recorded run for fleet (default: the newest)")
+    parser.add_argument("--clusters", type=int, default=1000, help="clusters to simulate (default: 1000)")
+    parser.add_argument("--nights", type=int, default=90, help="nightly runs to simulate (default: 90)")
     parser.add_argument("--json", type=Path, help="also write the figures to this file")
     parser.add_argument(
         "--skip",
@@ -64,7 +64,7 @@ def main() -> int:
         print(f"error: {problem}", file=sys.stderr)
         return 1
     medians = {name: statistics.median(run[name] for run in runs) for name in runs[0]}
-    print(f"{given.part}: medians of {len(runs)}, and the highest")
+    print(f"{given.part}: median and maximum of {len(runs)} runs")
     for name, median in medians.items():
         print(f"  {name:<64} {median:9.2f} {max(run[name] for run in runs):9.2f}")
     if given.json:

@@ -1,7 +1,7 @@
-"""``python -m bench.argo CHECKOUT``: judge the test objects of Argo CD's health checks, and compare the verdicts.
+"""``python -m bench.argo CHECKOUT``: compare our verdicts with Argo CD's on its health check test data.
 
-CHECKOUT is a copy of github.com/argoproj/argo-cd. Each object of its ``resource_customizations`` is judged alone, as
-``check --snapshot`` would, with the clock one hour after the last thing that happened to it.
+CHECKOUT is a clone of github.com/argoproj/argo-cd. Each object in ``resource_customizations`` is checked in
+isolation, as by ``check --snapshot``, with the clock set to one hour after its latest timestamp.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ def cases(folder: Path) -> Iterator[Case]:
 
 def _first_document(path: Path) -> JsonObject:
     documents = yaml.load_all(path.read_text(encoding="utf-8"), _LOADER)
-    # YAML reads times as such; the API has them as text.
+    # The YAML loader parses timestamps, but the API returns them as strings.
     return json.loads(json.dumps(next(filter(None, documents)), default=_as_text))
 
 
@@ -79,7 +79,7 @@ def _times(node: object) -> Iterator[datetime]:
 
 
 def findings(case: Case) -> tuple[Finding, ...]:
-    """Return the findings of an object that is alone in a file."""
+    """Check one test object in isolation and return its findings."""
     last = max(_times([case.item["metadata"], case.item.get("status")]), default=datetime.now(UTC))
     # One object of a kind does not show that there is no other.
     return health.findings(health.of_objects([case.item], taken=last + _LATER, complete={}))
@@ -125,10 +125,10 @@ def _disagreements(judged: Judged) -> Iterator[str]:
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Print the table and the shares."""
+    """Print the confusion matrix and the agreement rates."""
     parser = argparse.ArgumentParser(prog="python -m bench.argo", description=__doc__)
     parser.add_argument("checkout", type=Path)
-    parser.add_argument("--list", action="store_true", help="name the objects on which the two disagree")
+    parser.add_argument("--list", action="store_true", help="list the objects on which clusterspec and Argo CD disagree")
     options = parser.parse_args(arguments)
     folder = options.checkout / "resource_customizations"
     judged = [(case, findings(case)) for case in cases(folder)]

@@ -1,4 +1,4 @@
-"""The whole lab, compared with the smallest lab that has a Ready node, and the API outage after a power cut."""
+"""Benchmark a full lab build against a single-node build, and the API outage after a power cut."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _OUTAGE = "API outage after a power cut of the VIP's holder, s"
 
 
 def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
-    """Build both labs from nothing, one after the other."""
+    """Build both labs from scratch, one after the other."""
     skipped = getattr(given, "skip", ())
     for _ in range(given.runs):
         one = 0.0 if "alone" in skipped else _alone(load(INVENTORY))
@@ -72,7 +72,7 @@ def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
 
 @contextmanager
 def whole() -> Generator[tuple[LabProvider, Target]]:
-    """Build the whole lab from nothing, and remove it afterwards."""
+    """Build the whole lab from scratch, and remove it afterwards."""
     os.environ[NAME_VARIABLE] = f"bench-{CHECKOUT}"
     provider = LabProvider(load(INVENTORY), Options(build="bench", listener=Console()))
     provider.destroy()
@@ -115,7 +115,7 @@ def _units() -> Iterable[Unit[Lab]]:
 
 
 def _start_kubelet(lab: Lab) -> None:
-    """Start it with a pod network's configuration, which the CNI plugin installs in a cluster."""
+    """Start the kubelet with the CNI configuration that a CNI plugin would normally install."""
     pods = next(lab.inventory.cluster.pod_network.subnets(new_prefix=24))
     conflist = lab.render("cni.conflist", pods=str(pods))
     lab.write(lab.nodes[0].name, "/etc/cni/net.d/10-pods.conflist", conflist)
@@ -123,7 +123,7 @@ def _start_kubelet(lab: Lab) -> None:
 
 
 def _status(lab: Lab) -> str:
-    """The node's condition Ready, read as super-admin: without kubeadm's last phase, admin has no rights."""
+    """Read the node's Ready condition as super-admin; admin has no RBAC until kubeadm's last phase."""
     path = '--output=jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}'
     kubectl = [str(lab.artifacts.bin / "kubectl"), f"--kubeconfig={lab.pki / 'super-admin.conf'}"]
     done = lab.vantage("workstation").run([*kubectl, "get", "nodes", path], timeout=10)

@@ -1,4 +1,4 @@
-"""`clusterspec check` on a real API server with 8, 500 and 5,000 pods: its time beside kubectl's, its memory."""
+"""Benchmark `clusterspec check` against kubectl on a real API server with 8, 500 and 5,000 pods."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _CONTAINER = {
     "image": "example.org/app:1",
     "env": [{"name": f"SETTING_{number}", "value": "a value of usual length"} for number in range(30)],
 }
-"""With it a pod has 5 KB, as usual ones have."""
+"""This container makes a pod about 5 KB, a typical size."""
 
 
 class _Quick(ApiServer):
@@ -77,7 +77,7 @@ def _fill(server: ApiServer, before: int, size: int) -> None:
 
 
 def _beside_kubectl(server: ApiServer, kinds: Sequence[str], what: str) -> dict[str, float]:
-    """Return the figures of a check, and its processor time relative to `kubectl get` of every kind."""
+    """Return the figures of a check, and its CPU time relative to `kubectl get` of every kind."""
     command = [_KUBECTL, f"--kubeconfig={server.kubeconfig}", "get", ",".join(kinds), "-A", "-o", "json"]
     reference = used_by(command, server.folder, f"kubectl with {what}", status=0)[_PROCESSOR]
     figures = _checked(server, what, status=0)

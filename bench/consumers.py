@@ -1,4 +1,4 @@
-"""Runs a command, and prints the programs that have used this machine's processors meanwhile.
+"""Runs a command, and prints the CPU time that each program on this machine used meanwhile.
 
     python -m bench.consumers make run
 
@@ -29,7 +29,7 @@ _RECORD = struct.Struct("16xI12x2H12x16s")
 
 
 class Process(NamedTuple):
-    """A process, and its processor time so far."""
+    """A process, and its CPU time so far."""
 
     pid: int
     name: str
@@ -56,7 +56,7 @@ def _pids() -> list[int]:
 
 
 def _program(pid: int) -> str:
-    """Its file's name; the accounting has that of the thread that ends last. "" for a thread of the kernel."""
+    """Return the executable's name, or "" for a kernel thread. Accounting has only the last thread's name."""
     with suppress(OSError):
         name = Path(f"/proc/{pid}/exe").readlink().name
         if not name.startswith("python"):
@@ -84,16 +84,16 @@ def measure(command: Sequence[str]) -> tuple[int, Counter[str]]:
     before = {each.pid: each.seconds for each in _running()}
     latest: dict[int, Process] = {}
 
-    def look() -> None:
+    def sample_processes() -> None:
         latest.update({each.pid: each._replace(name=_program(each.pid) or each.name) for each in _running()})
 
     with tempfile.NamedTemporaryFile() as file:
         with _accounting(file.name), subprocess.Popen(command) as process:
             while process.poll() is None:
-                look()
+                sample_processes()
                 with suppress(subprocess.TimeoutExpired):
                     process.wait(_EVERY)
-        look()
+        sample_processes()
         accounted = list(ended(file.read()))
     return process.returncode, by_program(before, latest.values(), accounted)
 

@@ -1,4 +1,4 @@
-"""`clusterspec decisions`, compared with rendering the same folders and charts by the programs alone."""
+"""Benchmark `clusterspec decisions` against plain Kustomize and Helm rendering of the same sources."""
 
 from __future__ import annotations
 
@@ -63,6 +63,6 @@ def _render(root: Path) -> None:
 
 
 def _of_children() -> float:
-    """The processor seconds of all child processes that have ended."""
+    """Return the CPU seconds used by all child processes that have exited."""
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime

@@ -1,6 +1,6 @@
-"""``python -m bench.durations [RUN]``: renew the shipped durations of the lab from a run and the cache.
+"""``python -m bench.durations [RUN]``: update the lab's reference durations from a run and the cache.
 
-What was not part of the run, and artifacts that this machine has not built, keep their earlier durations. Run it on
+Scenarios that did not run, and artifacts that this machine has not built, keep their earlier durations. Run it on
 the machine of the run, while that is idle.
 """
 
@@ -27,7 +27,7 @@ _STARTS = 20.0
 
 
 def renewed(before: Reference, run: Run, built: Mapping[str, Artifact], machine: Machine) -> Reference:
-    """The reference after a run that has built the lab from nothing."""
+    """Return the reference durations, updated from a run that built the lab from scratch."""
 
     def second(stamp: str) -> float:
         return (datetime.fromisoformat(stamp) - datetime.fromisoformat(run.started)).total_seconds()
@@ -60,7 +60,7 @@ def renewed(before: Reference, run: Run, built: Mapping[str, Artifact], machine:
 
 
 def written(known: Reference) -> str:
-    """The file's text: a line for each entry, so that a change can be read."""
+    """Format the reference as JSON with one entry per line, for readable diffs."""
 
     def table(value: object) -> str:
         if not isinstance(value, dict):
@@ -74,7 +74,7 @@ def written(known: Reference) -> str:
 def main(arguments: Sequence[str] | None = None) -> int:
     """Renew the file; return 1 if the run is not suitable."""
     parser = argparse.ArgumentParser(prog="python -m bench.durations", description=__doc__)
-    parser.add_argument("run", nargs="?", type=Path, default=paths.runs(), help="its folder (the newest)")
+    parser.add_argument("run", nargs="?", type=Path, default=paths.runs(), help="the run's directory (default: the newest)")
     try:
         run = store.load(store.find(parser.parse_args(arguments).run))
     except store.UnreadableRun as problem:

@@ -1,4 +1,4 @@
-"""A night of many clusters with a history, simulated from one recorded run."""
+"""Benchmark fleet reporting by simulating nightly runs of many clusters from one recorded run."""
 
 from __future__ import annotations
 
@@ -31,11 +31,11 @@ from clusterspec.state import atomic
 _RED = 0.0003
 """Probability that a scenario that passed in the recorded run fails in a simulated one."""
 _CAUSES = 5
-"""Causes among which a simulated failure has one."""
+"""The number of distinct causes that simulated failures are drawn from."""
 
 
 def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
-    """Judge the last night in two processes, index it with the nights before, and render and open the page."""
+    """Evaluate the latest runs in two processes, index them with earlier runs, and render the page."""
     recorded = store.find(given.recorded or ROOT / "reports/out")
     run = store.load(recorded)
     for _ in range(given.runs):
@@ -77,7 +77,7 @@ def _night(out: Path, recorded: Path, run: Run, clusters: int, nights: int) -> M
 
 
 def _judged(out: Path, recorded: Path, number: int) -> Path:
-    """Read the recorded run as that of another cluster, with other failures, and judge it; returns its folder."""
+    """Simulate one cluster's run with random failures, save its results, and return their folder."""
     chance = random.Random(number)  # noqa: S311 - a simulation
     began = datetime.now(UTC) - timedelta(seconds=chance.randrange(3600))
     run = store.load(recorded)
@@ -104,7 +104,7 @@ def _changed(one: Scenario, causes: list[str], chance: random.Random) -> Scenari
 
 
 def _earlier(last: Past, back: int, chance: random.Random) -> Past:
-    """The same cluster so many nights before."""
+    """Simulate the same cluster's run from `back` days earlier."""
     moment = (text.moment(last.started) or datetime.now(UTC)) - timedelta(days=back)
     return replace(
         last,

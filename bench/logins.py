@@ -1,4 +1,4 @@
-"""Sign-ins by browser from the public internet, and the time from nothing to the first one."""
+"""Benchmark browser logins from the internet, and the time from an empty lab to the first login."""
 
 from __future__ import annotations
 

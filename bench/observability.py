@@ -26,7 +26,7 @@ _SOON = Timeouts(within=120.0, every=0.25)
 
 
 def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
-    """Let a pod fail, a pod on every node print, and one print a burst."""
+    """Time an alert for a failing pod, a log line from every node, and a burst of log lines."""
     if given.inventory is None:
         raise OSError("--inventory is missing")
     target = provider_for(load(given.inventory), Options()).attach()
@@ -51,7 +51,7 @@ def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
 
 
 def _until(look: Callable[[], Iterable[Finding]]) -> float:
-    """Return the Unix time at which a look finds nothing."""
+    """Poll until there are no findings, and return the Unix time."""
     eventually(lambda: servers.findings(look), lambda found: not found, expected="no finding", timeouts=_SOON)
     return time.time()
 
@@ -79,7 +79,7 @@ def _alert(monitoring: Monitoring, scratch: Scratch, image: str) -> tuple[float,
 def _lines(
     monitoring: Monitoring, scratch: Scratch, image: str, nodes: list[str], count: int
 ) -> tuple[float, int]:
-    """Return the longest time for which a line that was printed could not be found, and how many never are."""
+    """Return the longest ingestion delay in seconds, and the number of lost lines."""
     table, pods = monitoring.inventory.logs, {node: f"printer-{node}" for node in nodes}
     labels = Labels(table.namespace_label, table.pod_label, table.node_label)
     pipeline = Pipeline(monitoring.api, logs.store(table.kind, monitoring.logs()), labels)

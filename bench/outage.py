@@ -25,7 +25,7 @@ def measure(target: Target) -> float:
     api = Api(target.kubeconfig, target.vantages["workstation"], timeout=1.0)
     answers: list[tuple[float, float, bool]] = []
 
-    def ask() -> None:
+    def probe_api() -> None:
         begun = SYSTEM.now()
         try:
             reply = api.request("GET", "/readyz", what="the API at its VIP")
@@ -38,7 +38,7 @@ def measure(target: Target) -> float:
     try:
         with ThreadPoolExecutor(max_workers=64) as pool:
             for number in range(AT_MOST):
-                pool.submit(ask)
+                pool.submit(probe_api)
                 if number == BEFORE:
                     pool.submit(target.power.off, holder)
                 if number > BEFORE + CALM and all(answered for *_, answered in answers[-CALM:]):

@@ -1,7 +1,7 @@
-"""``make pictures``: the pictures of the README, each of a real run.
+"""``make pictures``: take the README screenshots from real runs.
 
-Two are of ``clusterspec check --snapshot example``. The third is the page of a green run on the lab, as ``make
-bootstrap`` leaves it.
+Two show ``clusterspec check --snapshot example``. The third shows the report of a passing lab run, as written by
+``make bootstrap``.
 """
 
 from __future__ import annotations

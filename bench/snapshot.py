@@ -1,4 +1,4 @@
-"""`clusterspec check --snapshot` of 50,000 pods, as kubectl prints them and as a snapshot: its time and its memory."""
+"""Benchmark `clusterspec check --snapshot` with 50,000 pods, as kubectl output and as a snapshot."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _SPEC = {
 
 
 def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
-    """Yield the figures of both forms."""
+    """Yield the time and memory use for both input formats."""
     with tempfile.TemporaryDirectory() as name:
         files = written(Path(name), PODS)
         for _ in range(given.runs):

@@ -39,7 +39,7 @@ _DECIDED = re.compile(r"the page has the bootstrap and smoke decided, at (\S+)")
 
 
 def measure(checkout: Path, part: str) -> dict[str, float]:
-    """Return the seconds of one part. Raises CalledProcessError: a red run has no time worth comparing."""
+    """Return the seconds of one part. Raises CalledProcessError: a failed run has no time worth comparing."""
     prepares, timed = PARTS[part]
     with tempfile.TemporaryDirectory() as empty:
         environment = os.environ | ({"CLUSTERSPEC_CACHE": empty} if part == "cold" else {})
@@ -49,7 +49,7 @@ def measure(checkout: Path, part: str) -> dict[str, float]:
         ended = time.time()
     if part != "run":
         return {part: ended - begun}
-    # Without a page while it runs, the first one is that of the end.
+    # Without a live report, the first page appears when the run ends.
     return {part: ended - begun, PAGE: (decided(checkout) or ended) - begun}
 
 
@@ -81,7 +81,7 @@ def _make(checkout: Path, target: str, environment: Mapping[str, str]) -> float:
 
 
 def decided(checkout: Path) -> float | None:
-    """Return the Unix time at which the page of the newest run had the bootstrap and smoke."""
+    """Return the Unix time at which the newest run's report first showed bootstrap and smoke results."""
     details = store.folders(paths.runs(checkout))[0] / DETAILS
     found = _DECIDED.search(details.read_text(encoding="utf-8"))
     return datetime.fromisoformat(found[1]).timestamp() if found else None

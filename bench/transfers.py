@@ -1,6 +1,6 @@
-"""A zone transfer of 10,000 records with its comparison, compared with dnspython alone.
+"""Benchmark transferring and comparing a 10,000-record zone against a plain dnspython transfer.
 
-A PowerDNS server on the loopback serves the zone to both.
+A PowerDNS server on loopback serves the zone.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ LOOPBACK = "127.0.0.1"
 
 
 def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
-    """Transfer the zone with both, alternately."""
+    """Transfer the zone alternately with dnspython and with the suite's probe."""
     with _served() as port:
         expected = _fetched(port)
         for _ in range(given.runs):

@@ -34,7 +34,7 @@ _OK = 200
 
 
 def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
-    """Check all names with both, alternately."""
+    """Check all hosts alternately with the suite's probes and with the exporter."""
     if given.inventory is None:
         raise OSError("--inventory is missing")
     target = provider_for(load(given.inventory), Options()).attach()
@@ -96,7 +96,7 @@ def _await(url: str, target: Target, within: float) -> None:
     eventually(
         lambda: http.get(internet, url, verify=roots, timeout=5.0),
         _is_ok,
-        expected=f"{url} is answered 200",
+        expected=f"{url} returns HTTP 200",
         timeouts=Timeouts(within=within, every=0.5),
     )
 

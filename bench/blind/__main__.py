@@ -3,7 +3,7 @@
 HALF is a set of the collection, `collection` with the numbers of incidents, or a folder. Incidents with a namespace
 of their own are injected at once, those that disturb a shared component in a second round; each round has an unrelated
 broken pod. Exit status 1: an incident has not taken effect, or the suite has not run.
-A miss of the suite is a figure, not an error.
+An incident that the suite misses lowers the score but is not an error.
 """
 
 from __future__ import annotations
@@ -39,12 +39,12 @@ def _arguments() -> argparse.Namespace:
         help="what to run, repeatable (check and readonly); none only tries the injections",
     )
     parser.add_argument(
-        "--scenario", action="append", default=[], help="also run this id, feature or chapter (repeatable)"
+        "--scenario", action="append", default=[], help="also run this id, feature or category (repeatable)"
     )
     parser.add_argument("--round", choices=("isolated", "shared"), help="only this round")
-    parser.add_argument("--before", metavar="COMMAND", help="run it before the applications are built")
-    parser.add_argument("--during", metavar="COMMAND", help="run it while the incidents are in the lab")
-    parser.add_argument("--patience", type=int, default=300, metavar="SECONDS", help="for each wait (300)")
+    parser.add_argument("--before", metavar="COMMAND", help="command to run before the applications are built")
+    parser.add_argument("--during", metavar="COMMAND", help="command to run while the incidents are in the lab")
+    parser.add_argument("--patience", type=int, default=300, metavar="SECONDS", help="timeout per wait (default: 300)")
     parser.add_argument("-n", type=int, default=2, dest="workers", help="processes for scenarios (2)")
     parser.add_argument(
         "--run-dir", type=Path, default=paths.ROOT / "reports/out/blind", help="for runs and scores.json"
@@ -54,7 +54,7 @@ def _arguments() -> argparse.Namespace:
 
 
 def _commands(lab: RunningLab, given: argparse.Namespace) -> Mapping[str, Sequence[str]]:
-    """The commands of an owner, by name. `check` has no inventory, so it runs where the API is reached."""
+    """Return the commands to score, by name. `check` has no inventory, so it runs on the lab workstation."""
     program = (sys.executable, "-m", "clusterspec")
     parallel = ("-n", str(given.workers)) if given.workers > 1 else ()
     run = (*program, "run", f"--inventory={lab.inventory}", "--without-refresh", *parallel)
@@ -121,7 +121,7 @@ def _round(
         for line in one.said or [f"red without a cause: {each}" for each in one.red]:
             print(f"    {line[:300]}")
     for line in scoring.strays(planted, results):
-        print(f"of no incident: {line[:300]}")
+        print(f"unrelated to any incident: {line[:300]}")
     return scores, errors
 
 
@@ -170,7 +170,7 @@ def _measure(given: argparse.Namespace) -> int:
 
 
 def main() -> int:
-    """Run the command; 1 if the figures are incomplete."""
+    """Run the benchmark. Return 1 if the results are incomplete."""
     given = _arguments()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:

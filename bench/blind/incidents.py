@@ -30,8 +30,8 @@ SETS = {
     "twelfth": range(355, 388),
     "thirteenth": range(388, 420),
 }
-"""The numbers of those that were collected together. The lab has room for one set."""
-# `load` takes these for the sets; they are no folders.
+"""The incident numbers of each batch. The lab has capacity for one batch at a time."""
+# These paths do not exist; `load` treats them as names of sets.
 DEVELOPMENT = Path(__file__).with_name("development")
 HELD_OUT = Path(__file__).with_name("held-out")
 RESERVE = Path(__file__).with_name("reserve")
@@ -76,7 +76,7 @@ class Incident:
     app: str = ""
 
     def named(self, app: str, domain: str) -> Incident:
-        """Return it for an application of this name, with every object as ``Kind/namespace/name``."""
+        """Return a copy bound to an application name, with every object as ``Kind/namespace/name``."""
 
         def filled(text: str) -> str:
             return Template(text).safe_substitute(APP=app, HOST=f"{app}.{domain}")
@@ -142,5 +142,5 @@ def _read(name: str, file: Path) -> Incident:
 
 
 def random_name() -> str:
-    """Return a name that can be spoken and says nothing."""
+    """Return a pronounceable random name that gives no hint about the incident."""
     return "".join(secrets.choice("bdfgklmnprstvz") + secrets.choice("aeiou") for _ in range(4))

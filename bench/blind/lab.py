@@ -1,4 +1,4 @@
-"""Injects incidents into the running lab and removes them, by a journal that outlives a killed run."""
+"""Inject incidents into the running lab and remove them. A journal allows cleanup after a killed run."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Failed(Exception):
 
 
 class RunningLab:
-    """The lab of this checkout. ``patience``: the seconds that each wait may take."""
+    """This checkout's running lab. ``patience`` is the timeout of each wait, in seconds."""
 
     def __init__(self, patience: int) -> None:
         name = lab_name()
@@ -77,17 +77,17 @@ class RunningLab:
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """Keep out a second run, which would take this one's incidents for leftovers."""
+        """Lock out concurrent runs, which would remove this run's incidents as leftovers."""
         self._journal.mkdir(exist_ok=True)
         with (self._journal / "lock").open("w") as lock:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
-                raise Problem("another run injects incidents into this lab", "wait for its end") from None
+                raise Problem("another run injects incidents into this lab", "wait for it to finish") from None
             yield
 
     def inject(self, incidents: Sequence[Incident]) -> dict[str, str]:
-        """Build all applications, accept them as their owner would, and break them.
+        """Build all applications, accept them as the drift baseline, and break them.
 
         Return, by name, why an incident has not taken effect.
         """
@@ -151,7 +151,7 @@ class RunningLab:
             raise Failed(errors[-1]) from None
 
     def remove(self) -> None:
-        """Remove all that the journal names, of this run or a killed one."""
+        """Remove every incident in the journal, including those of a killed run."""
         files.restore(accepted := baseline.file_of(self.inventory))
         files.forget(accepted)
         entries = sorted(self._journal.glob("*.json"))
@@ -160,7 +160,7 @@ class RunningLab:
         if errors:
             raise Problem("an incident is still in the lab", "\n".join(errors))
         if apps := " ".join(entry.stem for entry in entries):
-            # Thirty namespaces take minutes on a loaded lab, however impatient the run is.
+            # Deleting thirty namespaces takes minutes on a busy lab, so use a fixed, long timeout.
             try:
                 self._insist("default", f"k delete namespace {apps} --ignore-not-found --timeout=600s")
             except Failed as failed:

@@ -1,4 +1,4 @@
-"""Compares what runs have said (``results.json``) with the ground truth of the incidents that were in the lab."""
+"""Score run results (``results.json``) against the ground truth of the injected incidents."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ Document = Mapping[str, Any]
 
 @dataclass(frozen=True, slots=True)
 class Score:
-    """What was said of one incident.
+    """The suite's diagnosis of one incident.
 
-    red: the red scenarios that speak of it.
+    red: the failed scenarios that mention it.
     cause: ``right`` if a confirmed cause has its object and its reason. ``wrong`` if its failure was put down to
         something unrelated, or if confirmed causes name only other objects, such as a mere symptom. Otherwise ``none``:
         also for a suspect, and for the right object without the reason.
-    said: each cause, after its own mark.
+    said: each reported cause, prefixed with its grade.
     """
 
     incident: Incident
@@ -70,7 +70,7 @@ def strays(planted: Sequence[Incident], results: Sequence[Document]) -> list[str
 
 
 def _is_confirmed(cause: Document) -> bool:
-    """What a step only blames is where it failed, and no claim about why."""
+    """Exclude suspects and blamed objects, which show where a step failed but not why."""
     return not (cause.get("suspect") or cause.get("blamed"))
 
 
@@ -95,7 +95,7 @@ def _concerns(cause: Document, incident: Incident, others: Sequence[Incident]) -
     text = " ".join((cause["object"], cause["message"], *cause.get("affects", ())))
     if _accepted(cause, incident) and not any(each.app in text for each in others):
         return True
-    # So many applications fill the lab; which pods would then lack room is chance.
+    # The injected applications fill the lab, so which pods would lack capacity is arbitrary.
     if cause["reason"] == "NoSpareCapacity":
         return False
     if not _speaks_of(" ".join((text, *cause.get("evidence", ()))), incident, others):

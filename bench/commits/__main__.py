@@ -1,7 +1,7 @@
 """``python -m bench.commits``: pushes commits to the running lab, and scores ``clusterspec verify`` after each push.
 
-Witnesses that use none of our code say what each commit has done. A miss is a figure; a witness that does not bear out
-its commit is an error, and is shown.
+Witnesses, scripts that use none of our code, confirm the effect of each commit. A miss only lowers the score; a witness
+that contradicts the expected effect is reported as an error.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ def _play(
 
 
 def _measure(chosen: Sequence[cases.Case], given: argparse.Namespace) -> bool:
-    """Return whether every repository could be played."""
+    """Run the selected cases. Return whether every repository completed."""
     tools.offer()
     # A script's background job ignores SIGINT, and so would the commands that a trial has to interrupt.
     signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -81,7 +81,7 @@ def _measure(chosen: Sequence[cases.Case], given: argparse.Namespace) -> bool:
                 if own:
                     _play(repository, own, given)
             except Failed as failed:
-                print(f"error: the {repository.name} was left: {failed}", file=sys.stderr, flush=True)
+                print(f"error: the {repository.name} repository was aborted: {failed}", file=sys.stderr, flush=True)
                 whole = False
     return whole
 
@@ -97,23 +97,23 @@ def _parser() -> argparse.ArgumentParser:
         type=lambda name: Path(name).absolute(),
         default=paths.ROOT / "reports/out/commits.jsonl",
         metavar="FILE",
-        help="gets each result as it comes; an earlier file is kept beside it (reports/out/commits.jsonl)",
+        help="file to append results to; an existing file is renamed (default: reports/out/commits.jsonl)",
     )
-    add("--resume", action="store_true", help="go on with the commits that the results lack")
+    add("--resume", action="store_true", help="run only the commits that have no result yet")
     add(
         "--scenarios",
         choices=("none", "sample", "all"),
         default="sample",
-        help="the pushes that are also judged with an inventory (sample: the harmful ones, and ten others)",
+        help="the pushes that are also verified with an inventory (sample: the harmful ones, and ten others)",
     )
-    add("--seed", type=int, default=1, help="of the order (1)")
+    add("--seed", type=int, default=1, help="random seed for the commit order (default: 1)")
     add(
         "--shared",
         action="store_true",
-        help="others use the lab: judge only our namespaces, and spare the platform",
+        help="the lab is shared: check only the benchmark's namespaces and leave the platform unchanged",
     )
-    add("--harmless", type=int, metavar="N", help="play this many harmless commits for each harmful one")
-    add("-v", "--verbose", action="store_true", help="print every answer")
+    add("--harmless", type=int, metavar="N", help="push this many harmless commits for each harmful one")
+    add("-v", "--verbose", action="store_true", help="print the full output of each run")
     return parser
 
 

@@ -20,7 +20,10 @@ REPOSITORIES = (DEPOT, SHOP, PLATFORM)
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """Replaces a text that the file has once. With only `by` it writes the file, and with neither it removes it."""
+    """A file edit that replaces a unique string.
+
+    With only `by`, the edit writes the whole file. With neither field, it deletes the file.
+    """
 
     file: str
     replace: str | None = None
@@ -51,17 +54,17 @@ class Case:
     witness: str = ""
     """A command of journeys.sh. A harmful commit makes it fail; after any other it succeeds."""
     source: str = ""
-    """The report whose mechanism it has."""
+    """The public incident report that this case reproduces."""
     ready: bool = True
-    """Whether it leaves every pod Ready."""
+    """Whether all pods stay Ready after the commit."""
     scenarios: bool = False
-    """Whether it is in the sample that is also judged with an inventory, as every harmful commit is."""
+    """Whether the commit is also verified with an inventory. Harmful commits always are."""
     also_told: str = ""
-    """A further GitRepository that hears of the push."""
+    """An additional GitRepository to reconcile after the push."""
 
     @property
     def pushes(self) -> dict[str, str]:
-        """The kinds of its pushes that are judged, by their names. The depot is reset instead of reverted."""
+        """The kind of each scored push, by name. The depot is reset instead of reverted."""
         return {self.name: self.kind} | (
             {} if self.repository == DEPOT else {f"revert {self.name}": HARMLESS}
         )

@@ -52,7 +52,7 @@ SUSPENDED = (
     *("kustomization/archive", "kustomization/production", "kustomization/foundation"),
     *("gitrepository/paused", "helmrelease/held"),
 )
-"""In the depot."""
+"""The depot's Flux objects that are suspended."""
 _ORIGINAL = "refs/benchmark/original"
 """Where the platform's branch was before a run. It is on the Git server, so it outlives a killed one."""
 
@@ -82,7 +82,7 @@ def with_unowned(inventory: str, namespace: str) -> str:
 
 
 class Repository(ABC):
-    """What the three have in common. remote: the bare repository of the Git server."""
+    """Base class of the benchmark repositories. `remote` is the bare repository on the Git server."""
 
     def __init__(self, name: str, workstation: Workstation, remote: Path) -> None:
         self.name, self.workstation, self._remote = name, workstation, remote
@@ -111,7 +111,7 @@ class Repository(ABC):
         return self.git("rev-parse", "HEAD")
 
     def pull(self) -> str:
-        """Follow the server, to which scenarios push too; return its commit."""
+        """Reset to the server's branch, which scenarios also push to, and return its commit."""
         self.git("fetch", "--quiet", str(self._remote), f"+{self.branch}:refs/remotes/origin/{self.branch}")
         self.git("reset", "--quiet", "--hard", f"origin/{self.branch}")
         return self.git("rev-parse", "HEAD")
@@ -119,7 +119,7 @@ class Repository(ABC):
     def push(self, also_told: str = "") -> str:
         """Publish the commits, and return the last."""
         self.git("push", "--quiet", "--force", "--set-upstream", "origin", self.branch)
-        self._tell(*filter(None, (self.source, also_told)))
+        self._request_reconcile(*filter(None, (self.source, also_told)))
         return self.git("rev-parse", "HEAD")
 
     def settle(self, commit: str, *, pods: bool = True) -> float:
@@ -137,8 +137,8 @@ class Repository(ABC):
     def _kubectl(self, *arguments: str, given: str = "") -> str:
         return self.workstation.kubectl(f"--namespace={self.namespace}", *arguments, given=given)
 
-    def _tell(self, *sources: str) -> None:
-        """Do what the Receiver does. The webhook itself depends on the ingress, which some commits break."""
+    def _request_reconcile(self, *sources: str) -> None:
+        """Request reconciliation directly, because the webhook needs the ingress, which some commits break."""
         asked = f"reconcile.fluxcd.io/requestedAt={time.time()}"
         self._kubectl(
             "annotate",
@@ -149,11 +149,11 @@ class Repository(ABC):
             asked,
         )
 
-    def _on_server(self, *arguments: str) -> str:
+    def _run_server_git(self, *arguments: str) -> str:
         return run(["git", f"--git-dir={self._remote}", *arguments]).strip()
 
-    def _describe(self, inventory: str) -> None:
-        """Give it an inventory of its own, with a copy of the settings that the lab has accepted."""
+    def _write_inventory(self, inventory: str) -> None:
+        """Write this repository's inventory, with a copy of the lab's drift baseline."""
         accepted = baseline.file_of(self.workstation.lab.inventory)
         self.inventory = self.workstation.folder / f"{self.name}.toml"
         self.inventory.write_text(inventory, encoding="utf-8")
@@ -177,25 +177,25 @@ class Platform(Repository):
 
     def open(self) -> None:
         """See `Repository`."""
-        self._on_server("update-ref", _ORIGINAL, self.branch)
+        self._run_server_git("update-ref", _ORIGINAL, self.branch)
         self._initialise()
         self.settle(self.pull())
         self.git("branch", "--quiet", f"--set-upstream-to=origin/{self.branch}")
-        self._complain(self.workstation.failure("leave && join"))
-        self._describe(self.workstation.lab.inventory.read_text(encoding="utf-8"))
+        self._warn(self.workstation.failure("leave && join"))
+        self._write_inventory(self.workstation.lab.inventory.read_text(encoding="utf-8"))
 
     def close(self) -> None:
         """See `Repository`."""
-        if original := self._on_server("for-each-ref", "--format=%(objectname)", _ORIGINAL):
-            self._on_server("update-ref", f"refs/heads/{self.branch}", original)
-            self._tell(self.source)
+        if original := self._run_server_git("for-each-ref", "--format=%(objectname)", _ORIGINAL):
+            self._run_server_git("update-ref", f"refs/heads/{self.branch}", original)
+            self._request_reconcile(self.source)
             self.settle(original)
-            self._complain(remaining(lambda: self.workstation.failure("leave"), Timeouts(90, every=5)))
-            self._on_server("update-ref", "-d", _ORIGINAL)
+            self._warn(remaining(lambda: self.workstation.failure("leave"), Timeouts(90, every=5)))
+            self._run_server_git("update-ref", "-d", _ORIGINAL)
 
     @staticmethod
-    def _complain(failure: str) -> None:
-        """Without the user only some journeys fail, which the results then show."""
+    def _warn(failure: str) -> None:
+        """Warn that managing the test user failed. Only some journeys need it, so the run continues."""
         if failure:
             print(f"the journeys' user: {failure}", file=sys.stderr)  # noqa: T201
 
@@ -227,7 +227,7 @@ class Branch(Repository):
         self._kubectl("create", "--filename=-", given=objects)
         self.workstation.settle(self.scope, first, "")
         if self.name == DEPOT:
-            # Flux takes back what other managers of kubectl have written.
+            # Flux reverts fields that are owned by kubectl's default field managers.
             patch = (
                 "--type=merge",
                 '--patch={"spec": {"suspend": true}}',
@@ -235,16 +235,16 @@ class Branch(Repository):
             )
             self._kubectl("patch", *SUSPENDED, *patch)
         text = with_unowned(lab.inventory.read_text(encoding="utf-8"), self.namespace)
-        self._describe(with_shop(text) if self.name == SHOP else text)
+        self._write_inventory(with_shop(text) if self.name == SHOP else text)
 
     def close(self) -> None:
         """See `Repository`."""
         self.workstation.kubectl(
             "delete", "namespace", self.namespace, "--ignore-not-found", "--timeout=240s"
         )
-        self._on_server("update-ref", "-d", f"refs/heads/{self.branch}")
+        self._run_server_git("update-ref", "-d", f"refs/heads/{self.branch}")
 
 
 def named(name: str, workstation: Workstation, remote: Path) -> Repository:
-    """Return one of the three."""
+    """Return the platform, shop or depot repository."""
     return (Platform if name == PLATFORM else Branch)(name, workstation, remote)

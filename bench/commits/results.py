@@ -1,4 +1,4 @@
-"""The result of each push, the file that keeps them, and the table."""
+"""Store the result of each push, and summarise the results in a table."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ MODES = (NETWORK, INVENTORY)
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """One run of `verify`. late: seconds from the settled cluster to its end; None if that has not settled."""
+    """One `verify` run. `late` is the seconds from cluster convergence to the verdict, or None."""
 
     answer: dict[str, Any]
     seconds: float
@@ -27,7 +27,7 @@ class Verdict:
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """One push. commit: the one that is harmful, if one is. error: why the witness does not bear out the kind."""
+    """One push. `commit` is the harmful commit, if any; `error` says how the witness contradicts `kind`."""
 
     name: str
     kind: str
@@ -48,7 +48,7 @@ class Result:
         return "right" if named else "no commit"
 
     def is_miss(self, mode: str) -> bool:
-        """Whether the verdict is not what the kind asks for."""
+        """Return whether the verdict is wrong for this kind of commit."""
         good = {HARMFUL: {"right"}, HARMLESS: {"green"}, NOT_APPLIED: {"unknown", "red"}}
         return self.score(mode) not in good[self.kind]
 
@@ -61,13 +61,13 @@ class Result:
 
 
 def append(file: Path, result: Result) -> None:
-    """Add a result, on a line of its own also after one that a kill has cut off."""
+    """Append a result on a new line, even if a killed run truncated the previous line."""
     with file.open("a", encoding="utf-8") as stream:
         stream.write(f"\n{json.dumps(asdict(result))}")
 
 
 def read(file: Path) -> list[Result]:
-    """Return the first result of each push: a repetition replaces none."""
+    """Return the first result of each push, ignoring repeats."""
     found: dict[str, Result] = {}
     for line in file.read_text(encoding="utf-8").splitlines() if file.exists() else ():
         try:

@@ -1,4 +1,4 @@
-"""Plays the cases of one repository: push, let `verify` judge, ask the witnesses, and take it back."""
+"""Run the cases of one repository: push, run `verify`, confirm the effect with witnesses, and revert."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ from clusterspec.probes.waiting import Timeouts
 
 _AT_MOST = 360
 """Seconds after which a command is interrupted, and has no verdict."""
-# A name takes a round of external-dns and a zone transfer, and a certificate an order.
+# A DNS record needs an external-dns sync and a zone transfer; a certificate needs an ACME order.
 _FLIPS, _WORKS = Timeouts(75, every=2, hold=2), Timeouts(150, every=3)
 
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """runs: a folder for the saved runs. scenarios: which pushes are also judged with an inventory."""
+    """runs: a folder for the saved runs. scenarios: which pushes are also verified with an inventory."""
 
     runs: Path
     scenarios: str = "sample"
@@ -48,12 +48,12 @@ class Trials:
         self._first, self._journeys = "", JOURNEYS[repository.name]
 
     def begin(self) -> Iterator[str]:
-        """Make the run that the first push is compared with; yield what the user should know."""
+        """Record the baseline run for the first push, and yield progress messages."""
         self._first = self._repository.git("rev-parse", "HEAD")
         if remaining(lambda: self._failures(self._journeys), _WORKS):
             failures = {journey: self._failures([journey]) for journey in self._journeys}
             yield from (f"error: from the start, {failure}" for failure in failures.values() if failure)
-            # Its own cases are errors; it shall not make one of every harmless push too.
+            # Drop journeys that already fail, or every harmless push would count as an error.
             self._journeys = tuple(journey for journey, failure in failures.items() if not failure)
         if self._repository.name == PLATFORM:
             # The journeys' user was made by hand, and would be a finding after every commit.
@@ -97,7 +97,7 @@ class Trials:
         result = self._judge(result, scenarios=self._options.scenarios != "none")
         if already:
             return _with_error(result, f"before the commit, {already}")
-        # Only now: during a restart every journey fails.
+        # Run the witness only after the rollout, because every journey fails during a restart.
         works = remaining(
             lambda: "" if self._failures([case.witness]) else f"{case.witness} still works", _FLIPS
         )
@@ -111,7 +111,7 @@ class Trials:
         return _with_error(result, remaining(lambda: self._failures(witnesses), Timeouts(30, every=3)))
 
     def _reset(self, case: Case) -> None:
-        """A revert would not be applied either, and so keep the next verdict from being green."""
+        """Force-reset the branch. A revert would not be applied either, and would spoil the next verdict."""
         self._repository.git("reset", "--quiet", "--hard", self._first)
         self._repository.push(case.also_told)
         self._repository.workstation.settle(self._repository.scope, self._first, "")
@@ -119,10 +119,10 @@ class Trials:
         shutil.copytree(self._at_first, self._runs)
 
     def _judge(self, result: Result, *, scenarios: bool, also_told: str = "") -> Result:
-        """Push, and let `verify` wait beside our own watch."""
+        """Push, then run `verify` while independently timing the cluster's convergence."""
         repository, error, late = self._repository, "", None
         head = repository.push(also_told)
-        # What is not applied in seconds here never is.
+        # A depot commit is applied within seconds or not at all.
         patience = "20s" if repository.name == DEPOT else "3m"
         verify = (
             "verify",
@@ -177,7 +177,7 @@ class Trials:
             try:
                 output, printed = process.communicate(timeout=_AT_MOST)
             except subprocess.TimeoutExpired:
-                # It then removes what its scenarios have made.
+                # SIGINT lets the command clean up the objects that its scenarios created.
                 process.send_signal(signal.SIGINT)
                 output, printed = "", f"interrupted after {_AT_MOST} s"
                 with suppress(subprocess.TimeoutExpired):

@@ -1,4 +1,4 @@
-"""The lab's workstation: kubectl, the witnesses, and how long Flux takes. None of it judges by clusterspec's code."""
+"""Run kubectl and witnesses on the lab workstation, and time Flux, independently of our own checks."""
 
 from __future__ import annotations
 
@@ -33,22 +33,22 @@ def run(command: Sequence[str], given: str = "", **options: Any) -> str:
 
 
 def remaining(objection: Callable[[], str], timeouts: Timeouts) -> str:
-    """Ask until there is no objection. Return the last one if the time runs out, or else ""."""
+    """Poll until `objection` returns no error. Return the last error on timeout, otherwise ""."""
     said = [""]
 
-    def ask() -> str:
+    def poll() -> str:
         said.append(objection())
         return said[-1]
 
     try:
-        eventually(ask, lambda last: not last, expected="no objection", timeouts=timeouts)
+        eventually(poll, lambda last: not last, expected="no objection", timeouts=timeouts)
     except NeverHappened:
         return next(filter(None, reversed(said)))
     return ""
 
 
 def unsettled(items: Sequence[Mapping[str, Any]], commit: str, source: str, *, pods: bool) -> Iterator[str]:
-    """Yield the objects that are still at work.
+    """Yield the objects that are still reconciling or rolling out.
 
     source: the GitRepository whose Kustomizations count; "" for all. pods: whether workloads count.
     """
@@ -78,7 +78,7 @@ def unsettled(items: Sequence[Mapping[str, Any]], commit: str, source: str, *, p
 
 
 class Workstation:
-    """Runs commands there. folder: a private one, for the time of a run."""
+    """Runs commands on the lab workstation. `folder` is a private directory for this run."""
 
     def __init__(self, lab: RunningLab, folder: Path) -> None:
         self.lab, self.folder, self.described = lab, folder, inventory.load(lab.inventory)
@@ -125,7 +125,7 @@ class Workstation:
         """
         busy, quiet = time.time(), 0.0
 
-        def look() -> str:
+        def list_pending() -> str:
             nonlocal busy, quiet
             now = time.time()
             try:
@@ -137,6 +137,6 @@ class Workstation:
             return working
 
         # The hold is for the reloader, which restarts a workload only after Flux has changed its settings.
-        if working := remaining(look, Timeouts(240, every=2, hold=2)):
-            raise Failed(f"it has not settled: {working}")
+        if working := remaining(list_pending, Timeouts(240, every=2, hold=2)):
+            raise Failed(f"the cluster has not settled: {working}")
         return (busy + quiet) / 2

@@ -1,6 +1,6 @@
-"""``python -m bench.corpus``: replays the recordings of tests/corpus, and prints the figures of all and of each rule.
+"""``python -m bench.corpus``: replay the recordings in tests/corpus; print total and per-rule scores.
 
-With ``--record`` it makes a recording from the running lab instead. A miss is a figure, not an error.
+With ``--record``, record the running lab instead. A miss lowers the score but is not an error.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ _PATIENCE_SECONDS = 300
 
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench.corpus", description=__doc__)
-    parser.add_argument("-v", "--verbose", action="store_true", help="also each miss and each alarm")
+    parser.add_argument("-v", "--verbose", action="store_true", help="also list each miss and each false alarm")
     parser.add_argument("--only", choices=("incidents", "healthy"), help="replay only these recordings")
     parser.add_argument(
         "--record",
@@ -78,7 +78,7 @@ def _replay(given: argparse.Namespace) -> None:
 
 
 def main() -> int:
-    """Run the command; 1 if it could not."""
+    """Run the command. Return 1 on failure."""
     given = _arguments()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:

@@ -1,6 +1,6 @@
-"""Replaces the credentials in a recording, and the names of this machine, by made-up values of the same shape.
+"""Replace credentials and machine-specific names in a recording with fake values of the same shape.
 
-A made-up value begins with `MARK`, so that `leaks` can tell one without knowing the lab.
+Fake values start with `MARK`, so that `leaks` can recognise them without access to the lab.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ _REGISTRIES = re.compile(
 def disguised(recording: Recording, subjects: Collection[str] = (), known: Collection[str] = ()) -> Recording:
     """Return a copy that can be published.
 
-    subjects: namespaces whose values are made up already. Keys, tokens and copies of others' values go there too.
+    subjects: namespaces whose values are already fake. Keys, tokens and copied credentials are still replaced.
     known: further credentials.
     """
     salt = secrets.token_bytes(16)
@@ -154,7 +154,7 @@ def _made_up(value: str, salt: bytes) -> str:
 
 
 def _credentials(recording: Recording, subjects: Collection[str]) -> set[str]:
-    """Return the passwords and tokens of the platform that only their place gives away."""
+    """Return the platform's passwords and tokens that are recognisable only by where they are stored."""
     names = {item["metadata"]["name"] for items in recording.lists.values() for item in items}
 
     def of_platform(path: str) -> Iterator[JsonObject]:
@@ -192,12 +192,12 @@ def _in_secret(key: str, text: str) -> Iterator[str]:
 
 
 def _looks_random(word: str) -> bool:
-    """Whether digits or capitals stand among the letters, as in no name and no path."""
+    """Return whether digits or capitals are mixed into a word in a way that names and paths lack."""
     return not word.startswith("/") and len(re.findall(r"[a-zA-Z]\d|\d[a-zA-Z]|[a-z][A-Z]{2}", word)) > 1
 
 
 def _local_names() -> dict[str, str]:
-    """Return stand-ins for this machine's package indexes, and for the folders around the checkout."""
+    """Return placeholders for this machine's package indexes, and for the folders around the checkout."""
     hosts = (urlsplit(os.environ.get(name, "").split(",")[0]).hostname or "" for name in _INDEX_VARIABLES)
     names = {host: "packages.example" for host in hosts if re.search(r"[a-z]\.[a-z]", host)}
     # A path of one part, such as /root, is an ordinary word elsewhere.

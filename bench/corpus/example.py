@@ -1,6 +1,6 @@
-"""``python -m bench.corpus.example``: renews the snapshot that ``clusterspec check --snapshot example`` judges.
+"""``python -m bench.corpus.example``: regenerates the snapshot that ``clusterspec check --snapshot example`` reads.
 
-It is cut from a recording of the lab. Nothing is added, and only the applications' random names are replaced.
+The snapshot is part of a lab recording. Nothing is added, and only the applications' random names are replaced.
 """
 
 from __future__ import annotations

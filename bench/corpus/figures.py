@@ -1,4 +1,4 @@
-"""The figures of the whole corpus, and of each rule."""
+"""Detection and false-alarm statistics for the whole corpus and for each rule."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from clusterspec.health.scenarios.definitions import SCENARIOS
 
 @dataclass(slots=True)
 class Figures:
-    """What the rules say of some recordings.
+    """The results of replaying recordings through the rules.
 
     Attributes:
-        results: of each incident that has taken effect.
+        results: the result of each incident that has taken effect.
         errors: why the others have not.
         programs: the real programs in the healthy recordings.
-        alarms: on these, by object and reason, with the recordings that have each. A problem in one is a problem.
+        alarms: findings in healthy recordings, by object and reason, with their files. The worst level counts.
 
     """
 
@@ -44,7 +44,7 @@ class Figures:
         self.errors = {name: why for name, why in errors.items() if name not in counted}
 
     def add_healthy(self, file: Path) -> None:
-        """Replay a recording in which all is well."""
+        """Replay a recording of a healthy cluster."""
         recorded = recording.load(file)
         self.programs.update(recorded.notes.get("programs", ()))
         for statement in judge(recorded):
@@ -62,7 +62,7 @@ class Figures:
         return [name for name in by_name() if name not in tried]
 
     def explained(self) -> int:
-        """Return how many incidents have their cause, as a problem or as a warning."""
+        """Count the incidents whose cause was reported, as a problem or as a warning."""
         return sum(bool(result.rules) for result in self.results)
 
 
@@ -97,7 +97,7 @@ def judge(recorded: Recording) -> Sequence[Statement]:
 
 
 def totals(figures: Figures) -> Iterator[str]:
-    """Yield the lines of the sums."""
+    """Yield the summary lines."""
     if count := len(figures.results):
         outcomes = Counter(result.outcome for result in figures.results)
         others = f"{len(figures.errors)} have not taken effect, {len(figures.unrecorded())} are not recorded"
@@ -132,7 +132,7 @@ def table(figures: Figures) -> Iterator[str]:
 
 
 def details(figures: Figures) -> Iterator[str]:
-    """Yield each miss with what was said, each alarm, and the incidents that have not taken effect."""
+    """Yield each miss with its findings, each alarm, and the incidents that have not taken effect."""
     for result in sorted(figures.results, key=lambda result: result.incident.name):
         if not result.rules:
             incident = result.incident

@@ -1,10 +1,10 @@
-"""Brings groups of incidents into the running lab, and says in a recording's notes what is in it.
+"""Inject groups of incidents into the running lab, and describe them in the recording's notes.
 
 The notes:
     domain: of the lab's websites.
     groups: for each group that is replayed by itself, the incident of each application.
     errors: why an incident has not taken effect. It is in no group.
-    left_out: the applications of these.
+    left_out: the applications of those failed incidents.
     before: as `Recording.lists`, the objects that the applications had while they worked.
 """
 
@@ -26,7 +26,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import pause
 
 _BUILDING = threading.Semaphore(10)
-"""With many more applications starting at once, the load itself breaks some on two processors."""
+"""Limits concurrent application starts, because the load alone breaks some on two CPUs."""
 _HEALTHY_SECONDS = 30
 _AFTER_INJECTION_SECONDS = 150
 _AFTER_WITNESS_SECONDS = 75

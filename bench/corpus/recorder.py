@@ -26,7 +26,7 @@ _EVENTS = "/api/v1/events"
 _DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 _DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"
 _SKIPPED_GROUPS = frozenset({"events.k8s.io", "metrics.k8s.io"})
-"""The same Events a second time, and measurements."""
+"""These groups hold only duplicate Events and metrics."""
 _SUBJECT_LINES = 5000
 _PLATFORM_LINES = 400
 _LOG_BYTES = 1_000_000
@@ -54,7 +54,7 @@ def record(
 def undisguised(
     api: Api, subjects: Collection[str] = (), *, without: Collection[str] = (), whole_logs: bool = False
 ) -> Recording:
-    """As `record`, but with all credentials: not to be saved."""
+    """Like `record`, but without redacting credentials. Never save the result."""
     recording = objects(api).without(without)
     logs: dict[str, str] = {}
     refusals = dict(recording.refusals)
@@ -91,7 +91,7 @@ def objects(api: Api) -> Recording:
 
     with ThreadPoolExecutor(_AT_ONCE) as pool:
         replies = dict(zip(paths, pool.map(listed, paths), strict=True))
-    # Last, so that the logs are of the runs that the pods tell of.
+    # List pods last, so that their statuses match the logs that are read next.
     replies[PODS] = listed(PODS)
     recording = Recording(replies[PODS].headers["Date"], documents, {})
     for path, reply in replies.items():
@@ -127,7 +127,7 @@ def _list_paths(documents: dict[str, JsonObject]) -> list[str]:
 
 
 def _drop_bulk(recording: Recording) -> None:
-    """Remove what is most of the bytes, and what no rule reads."""
+    """Remove large fields that no rule reads: CRD schemas and annotations, and managedFields."""
     for definition in recording.lists.get(_DEFINITIONS, ()):
         annotations = part(definition, "metadata", "annotations")
         annotations.pop("kubectl.kubernetes.io/last-applied-configuration", None)

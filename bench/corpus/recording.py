@@ -1,4 +1,4 @@
-"""What an API server has answered at one moment, and its file."""
+"""A recording of an API server's responses at one point in time, and its file format."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ class Recording:
         taken: the server's time, as its header ``Date`` has it.
         documents: the answers to ``/api``, ``/apis`` and ``/version``.
         lists: the objects of each kind in all namespaces, by a path such as ``/apis/apps/v1/deployments``.
-            Of Events there are the warnings, and definitions lack their schemas.
+            Only Warning Events are kept, and CRDs lack their schemas.
         logs: with timestamps, by `log_key`.
         refusals: status and body of the lists and logs that were not served, by the same keys.
-        notes: what its maker says of it, such as the incidents or the ``programs`` in it.
+        notes: free-form metadata, such as the incidents or the ``programs`` in it.
 
     """
 
@@ -45,9 +45,9 @@ class Recording:
     notes: dict[str, Any] = field(default_factory=dict[str, Any])
 
     def without(self, namespaces: Collection[str]) -> Recording:
-        """Return it without these namespaces, the objects named after them, and the lines of logs about them.
+        """Return a copy without these namespaces, or any object or log line that mentions them.
 
-        The names must be no ordinary words.
+        Names are matched as substrings, so they must not be ordinary words.
         """
         if not namespaces:
             return self
@@ -77,7 +77,7 @@ def log_key(namespace: str, pod: str, container: str, *, previous: bool) -> str:
 
 
 def lines(log: str) -> list[str]:
-    """Return the lines with their ends. As for the kubelet, only a line feed ends one."""
+    """Split a log into lines, keeping line endings. Like the kubelet, split only at line feeds."""
     return re.findall(r"[^\n]*\n|[^\n]+", log)
 
 
@@ -87,7 +87,7 @@ def _belongs_to(item: JsonObject) -> str:
 
 
 def to_json(recording: Recording) -> str:
-    """Return the text of its file."""
+    """Serialize a recording as JSON."""
     content = {attribute.name: getattr(recording, attribute.name) for attribute in fields(recording)}
     return json.dumps({"format": _FORMAT, **content}, separators=(",", ":"))
 

@@ -29,7 +29,7 @@ _Answer = tuple[int, bytes]
 
 
 class NotRecorded(Exception):
-    """A request that no recording can answer. To refuse it as a server would could pass for a finding."""
+    """A request that recordings cannot serve. An HTTP error instead could be mistaken for a finding."""
 
 
 class RecordedApi(Api):
@@ -42,7 +42,7 @@ class RecordedApi(Api):
 
     @property
     def server(self) -> str:
-        """No address."""
+        """A placeholder, because a recording has no server URL."""
         return "a recording"
 
     def request(

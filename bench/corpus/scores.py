@@ -1,4 +1,4 @@
-"""Replays recordings, and compares what is said with the ground truth of their incidents."""
+"""Replays recordings, and compares the findings with the ground truth of their incidents."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ class Statement:
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """What was said of an incident.
+    """The score of one incident.
 
-    rules: those whose findings have its right cause. said: each finding about it, after its mark.
+    rules: the rules that reported the correct cause. said: each related finding, prefixed with its grade.
     """
 
     incident: Incident

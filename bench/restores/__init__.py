@@ -1,1 +1,1 @@
-"""Holds the rows of `clusterspec backups` against real restores. bench/README.md describes it."""
+"""Compare the verdicts of `clusterspec backups` with real restores (see bench/README.md)."""

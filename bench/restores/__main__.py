@@ -1,6 +1,6 @@
 """``python -m bench.restores``: real tools back up and restore in the running variant `backups`.
 
-Whether each marker returns is held against the rows of `clusterspec backups`. It ends with 1 if an aim is missed.
+The restored marker data is compared with the rows of `clusterspec backups`. Exits with 1 if a target is missed.
 """
 
 from __future__ import annotations
@@ -76,14 +76,14 @@ def _judged(story: Story) -> list[Result]:
 def _measure(given: argparse.Namespace) -> None:
     workstation = HOME / lab_name() / "workstation"
     if not workstation.exists():
-        raise Failed("it needs a lab: `clusterspec lab up --variant=backups`")
+        raise Failed("no lab is running; start one with `clusterspec lab up --variant=backups`")
     given.out.mkdir(parents=True, exist_ok=True)
     (given.out / results.VERDICTS).unlink(missing_ok=True)
     with kubectl.connected(workstation) as cluster:
         site.clear(cluster)
         try:
             stories = _play(site.prepare(cluster), given.seed)
-            # The table must not learn from the restores.
+            # Take the snapshot first, so that the restores cannot influence the verdicts.
             _take_snapshot(workstation, given.out / results.SNAPSHOT)
             judged = _at_once("restored", stories, _judged)
             results.save(given.out, (result for own in judged for result in own))
@@ -93,9 +93,9 @@ def _measure(given: argparse.Namespace) -> None:
 
 
 def main() -> int:
-    """Return the exit status."""
+    """Run the benchmark and return the exit status."""
     parser = argparse.ArgumentParser(prog="python -m bench.restores", description=__doc__)
-    parser.add_argument("--seed", type=int, default=1, help="of names, markers, and the claims of each pod")
+    parser.add_argument("--seed", type=int, default=1, help="random seed for names, markers and the PVCs of each pod")
     parser.add_argument("--out", type=Path, default=results.OUT, help="the folder for snapshot and verdicts")
     parser.add_argument("--score", action="store_true", help="only score that folder again; needs no lab")
     parser.add_argument("--record", action="store_true", help="renew the recording that the quick tests read")

@@ -1,7 +1,7 @@
-"""Whether each marker returns when the tool itself restores into an empty namespace. Nothing here uses clusterspec.
+"""Establish ground truth by restoring each backup into an empty namespace, without using clusterspec.
 
-The judge is an owner who has the tool's objects and today's Secrets, and tries every copy that these name.
-A marker is read from a new volume, and never from its original.
+Like an operator, this module has only the backup tool's objects and the current Secrets, and tries every backup that
+they refer to. Markers are read from new volumes, never from the originals.
 """
 
 from __future__ import annotations
@@ -32,14 +32,14 @@ _ON_NEW_VOLUMES = {
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """how: what the tool has said, for a reader."""
+    """Whether a marker was restored. `how` describes the tool's result."""
 
     returned: bool
     how: str
 
 
 def _read(site: Site, namespace: str, cases: Sequence[Case]) -> set[str]:
-    """Return the names of those whose claim in this namespace has all files with the marker."""
+    """Return the names of the cases whose PVC in this namespace has all its marker files."""
     claims = site.kubectl.list("persistentvolumeclaims", namespace)
     bound = {name_of(each) for each in claims if at(each, "status.phase") == "Bound"}
     names = [case.name for case in cases if case.name in bound]
@@ -69,7 +69,7 @@ def of_velero(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdic
 
 
 def _restore_by_velero(site: Site, story: str, backup: str, source: str, target: str) -> str:
-    """Velero would bind a claim without files to its retained volume, which is the original."""
+    """Restore to new volumes. Velero would otherwise rebind a PVC without files to its retained original."""
     site.namespace(target, story)
     metadata, rules = labelled(target, story), {"rules.yaml": json.dumps(_ON_NEW_VOLUMES)}
     site.kubectl.create("configmaps", VELERO, {"kind": "ConfigMap", "metadata": metadata, "data": rules})
@@ -80,7 +80,7 @@ def _restore_by_velero(site: Site, story: str, backup: str, source: str, target:
         "includedResources": ["pods", "persistentvolumeclaims"],
         "resourceModifier": {"kind": "configmap", "name": target},
     }
-    # It restores one after the other, and would wait for four hours.
+    # Velero runs restores serially, and its default timeout is four hours.
     metadata["annotations"] = {"velero.io/pod-volume-timeout": "15m"}
     site.kubectl.create("restores.velero", VELERO, {"kind": "Restore", "metadata": metadata, "spec": spec})
 
@@ -102,7 +102,7 @@ def _with_secrets(site: Site, story: str, source: str, *names: str) -> str:
 
 
 def of_k8up(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
-    """Restore the newest Snapshot of each claim."""
+    """Restore the newest Snapshot of each PVC."""
     source = cases[0].namespace
     snapshots = sorted(site.kubectl.list("snapshots", source), key=lambda item: at(item, "spec.date"))
     newest = {
@@ -148,7 +148,7 @@ def _end_of_job(site: Site, namespace: str, name: str) -> str:
 
 
 def _have_failed(pods: Sequence[Object]) -> bool:
-    """Whether these pods of a Job have used up their attempts, be it by restarts."""
+    """Return whether a Job's pods have used up their attempts, counting container restarts."""
     statuses: list[Object] = [each for pod in pods for each in at(pod, "status.containerStatuses") or ()]
     failed = sum(at(pod, "status.phase") == "Failed" for pod in pods)
     restarts = sum(

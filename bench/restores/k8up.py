@@ -1,4 +1,4 @@
-"""The stories of K8up. Each has one Job in a run: two would race to create the repository."""
+"""K8up backup test cases. Each backup has one Job, because two would race to create the repository."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _USER_OF_ITS_IMAGE = 65532
 
 
 def backend(url: str, bucket: str) -> Object:
-    """Return that of a repository in the store."""
+    """Return the K8up backend spec for a repository in the object store."""
     keys = {
         "accessKeyIDSecretRef": {"name": KEYS, "key": "id"},
         "secretAccessKeySecretRef": {"name": KEYS, "key": "key"},
@@ -61,7 +61,7 @@ def _annotate(story: Story, claim: str, wish: str) -> None:
 
 
 def plain(story: Story) -> None:
-    """All claims of a namespace."""
+    """Back up all PVCs of a namespace."""
     for claims in story.ordinary(8):
         story.application(claims)
     story.claim("excluded by its annotation", annotations={_WISH: "false"})
@@ -72,7 +72,7 @@ def plain(story: Story) -> None:
 
 
 def workloads(story: Story) -> None:
-    """K8up mounts a claim itself, whatever its application does."""
+    """Back up PVCs of workloads in various states; K8up mounts each PVC itself."""
     story.stateful_set()
     story.claim("that no pod has")
     story.application([story.claim("on a hostPath volume", storage_class=HOST_PATH)])
@@ -84,7 +84,7 @@ def workloads(story: Story) -> None:
 
 
 def changes(story: Story) -> None:
-    """Claims that change after the run."""
+    """Change PVCs after the backup."""
     story.claim("annotated before the run", annotations={_WISH: "true"})
     late = story.claim("annotated after the run", annotations={_WISH: "false"})
     dropped = story.claim("excluded after the run")
@@ -99,7 +99,7 @@ def changes(story: Story) -> None:
 
 
 def selector(story: Story) -> None:
-    """Only the claims with a label; afterwards the Jobs are tidied away."""
+    """Back up only labelled PVCs, then delete the Jobs."""
     chosen = {"backup": "yes"}
     story.claim("selected, and its Job deleted", labels=chosen)
     story.claim("not selected")
@@ -124,7 +124,7 @@ def subfolder(story: Story) -> None:
 
 
 def no_temporary(story: Story) -> None:
-    """A filter leaves out nothing of worth."""
+    """Exclude only temporary files."""
     story.claim("without its temporary files", annotations={_ARGUMENTS: '["--exclude", "*.tmp"]'})
     _back_up(story)
 
@@ -137,21 +137,21 @@ def in_its_pod(story: Story) -> None:
 
 
 def no_store(story: Story) -> None:
-    """The run fails."""
+    """Back up to an unreachable store."""
     story.claim("whose store does not answer")
     closed_port = f"{story.site.url.rpartition(':')[0]}:9"
     _back_up(story, backend(closed_port, story.site.path(story.name)), activeDeadlineSeconds=20)
 
 
 def new_password(story: Story) -> None:
-    """A chart generates the Secret again."""
+    """Replace the repository password after the backup, as a chart upgrade might."""
     story.claim("whose repository's password was replaced after the run")
     _back_up(story)
     story.kubectl.patch("secrets", story.namespace, PASSWORD, {"stringData": {"password": uuid4().hex}})
 
 
 def new_store(story: Story) -> None:
-    """The former repository stays."""
+    """Switch to a new repository after the backup, keeping the old one."""
     story.claim("of a schedule that got another store after the run")
     _back_up(story)
     _change(story, backend={"s3": {"bucket": story.site.path(f"{story.name}-2")}})

@@ -1,4 +1,4 @@
-"""The cluster, by kubectl alone. Requests pass its proxy: a process for each would cost more than the backups."""
+"""A minimal API client over `kubectl proxy`; a process per request would cost more than the backups."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Object = dict[str, Any]
 Seen = TypeVar("Seen")
 
 PATIENCE_SECONDS = 1500
-"""For one step, which may wait behind those of all other stories."""
+"""The timeout of one step, which may be queued behind the steps of all other stories."""
 _VERSIONS = {
     "v1": "configmaps namespaces persistentvolumeclaims persistentvolumes pods secrets serviceaccounts",
     "apps/v1": "deployments statefulsets",
@@ -44,13 +44,13 @@ def wait(what: str, observe: Callable[[], Seen | None], every: float = 3) -> See
     deadline = time.monotonic() + PATIENCE_SECONDS
     while not (seen := observe()):
         if time.monotonic() > deadline:
-            raise Failed(f"after {PATIENCE_SECONDS} s it is not so that {what}")
+            raise Failed(f"timed out after {PATIENCE_SECONDS} s waiting until {what}")
         time.sleep(every)
     return seen
 
 
 def at(item: Object | None, path: str) -> Any:
-    """Return the value at "status.phase"; None if there is none."""
+    """Return the value at a dotted path such as "status.phase", or None."""
     value: Any = item
     for key in path.split("."):
         value = value.get(key) if value else None
@@ -58,18 +58,18 @@ def at(item: Object | None, path: str) -> Any:
 
 
 def name_of(item: Object) -> str:
-    """Return its name."""
+    """Return an object's name."""
     return item["metadata"]["name"]
 
 
 def is_true(item: Object | None, condition: str) -> bool:
-    """Whether it has this condition."""
+    """Return whether an object has this condition with status True."""
     conditions: list[Object] = at(item, "status.conditions") or []
     return any((each["type"], each["status"]) == (condition, "True") for each in conditions)
 
 
 class Kubectl:
-    """A resource is a plural of `_VERSIONS`; the namespace "" means none, or all."""
+    """An API client. Resources are named as in `_VERSIONS`; the namespace "" means cluster-wide."""
 
     def __init__(self, workstation: Path, proxy: Path) -> None:
         self.workstation, self._proxy = workstation, proxy
@@ -93,7 +93,7 @@ class Kubectl:
         if not self._request(
             "POST", _path(resource, namespace), {"apiVersion": _VERSION_OF[resource], **item}
         ):
-            raise Failed(f"there is no place for {resource} in {namespace}")
+            raise Failed(f"cannot create {resource} in {namespace}: the namespace or resource type does not exist")
 
     def patch(self, resource: str, namespace: str, name: str, change: Object) -> None:
         """Merge a change into an object."""
@@ -118,7 +118,7 @@ class Kubectl:
         return done.stdout
 
     def _request(self, method: str, path: str, body: Object | None = None) -> str:
-        """Return "" for what does not exist."""
+        """Send a request and return the body, or "" for HTTP 404."""
         kind = "merge-patch+json" if method == "PATCH" else "json"
         connection = http.client.HTTPConnection("localhost")
         with socket.socket(socket.AF_UNIX) as connection.sock:
@@ -150,7 +150,7 @@ def _path(resource: str, namespace: str, name: str = "") -> str:
 
 @contextmanager
 def connected(workstation: Path) -> Iterator[Kubectl]:
-    """workstation: the lab's script that runs a command with its kubeconfig."""
+    """Start a proxy and yield a client. `workstation` is the lab's wrapper script that sets the kubeconfig."""
     with tempfile.TemporaryDirectory() as folder:
         proxy = Path(folder, "proxy")
         argv = [workstation, "kubectl", "proxy", f"--unix-socket={proxy}"]

@@ -1,4 +1,4 @@
-"""The stories of CloudNativePG with its plugin barman-cloud. Each has one database with one instance."""
+"""CloudNativePG backup test cases with the barman-cloud plugin. Each has one single-instance database."""
 
 from __future__ import annotations
 
@@ -77,17 +77,17 @@ def _back_up(story: Story, database: str, *, by_plugin: bool = True) -> None:
 
 
 def plain(story: Story) -> None:
-    """As the plugin's manual has it."""
+    """Back up as the plugin's documentation describes."""
     _back_up(story, _database(story, "ordinary"))
 
 
 def no_archiver(story: Story) -> None:
-    """The line `isWALArchiver` is forgotten."""
+    """Back up without enabling `isWALArchiver`."""
     _back_up(story, _database(story, "whose plugin is not named as the archiver", archives=False))
 
 
 def no_wal(story: Story) -> None:
-    """The archive was switched off, to save room."""
+    """Back up with WAL archiving disabled."""
     skipping = {"cnpg.io/skipWalArchiving": "enabled"}
     _back_up(story, _database(story, "that skips the archiving of its WAL", annotations=skipping))
 

@@ -1,4 +1,4 @@
-"""The files of a run, and the two figures. These need no lab."""
+"""Save and score the results of the restore benchmark. No lab is needed."""
 
 from __future__ import annotations
 
@@ -35,24 +35,24 @@ class Result:
 
 @dataclass(frozen=True, slots=True)
 class Score:
-    """Each result with the state of its row."""
+    """Restore results, each paired with the state that `clusterspec backups` reported."""
 
     pairs: Sequence[tuple[Result, str]]
 
     @property
     def false(self) -> list[Result]:
-        """Backed up, and the marker does not return."""
+        """The cases that were reported as backed up but could not be restored."""
         return [result for result, row in self.pairs if row == _GREEN and not result.returned]
 
     @property
     def recall(self) -> float:
-        """Of the markers that return, the share whose row is backed up."""
+        """The fraction of restorable cases that were reported as backed up."""
         rows = [row for result, row in self.pairs if result.returned]
         return rows.count(_GREEN) / len(rows) if rows else 0
 
     @property
     def meets_the_aims(self) -> bool:
-        """Whether both figures do."""
+        """Whether there are no false assurances and recall meets its target."""
         return not self.false and self.recall >= LEAST_RECALL
 
     def lines(self) -> Iterator[str]:
@@ -80,17 +80,17 @@ def save(folder: Path, results: Iterable[Result]) -> None:
 
 
 def load(folder: Path) -> list[Result]:
-    """Read them."""
+    """Read the saved verdicts."""
     return [Result(**each) for each in json.loads((folder / VERDICTS).read_text())]
 
 
 def held_against(results: Iterable[Result], states: Mapping[tuple[str, str], str]) -> Score:
-    """states: of the rows, by namespace and name."""
+    """Pair results with the reported states, which are keyed by namespace and name."""
     return Score([(result, states.get((result.namespace, result.name), "no row")) for result in results])
 
 
 def score(folder: Path) -> Score:
-    """Hold the verdicts against what the command says of the snapshot beside them."""
+    """Compare the saved verdicts with the output of `clusterspec backups` for the saved snapshot."""
     words = ("backups", "--output=json", f"--snapshot={folder / SNAPSHOT}")
     done = subprocess.run(
         [sys.executable, "-m", "clusterspec", *words], capture_output=True, text=True, check=False
@@ -102,7 +102,7 @@ def score(folder: Path) -> Score:
 
 
 def record(folder: Path) -> None:
-    """Keep a run for the quick tests, without what else the lab has."""
+    """Save a run as unit test data, omitting unrelated lab objects."""
     document = files.to_json(health.load(folder / SNAPSHOT))
     document["items"] = [*filter(_is_of_a_story, document["items"])]
     document["logs"] = [log for log in document["logs"] if log["pod"].startswith(f"Pod {PREFIX}-")]

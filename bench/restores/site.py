@@ -1,4 +1,4 @@
-"""What all stories share: the images, the store, classes of volumes, and the removal of all that a run has made."""
+"""Shared setup and cleanup of the restore benchmark: images, object store and StorageClasses."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from uuid import uuid4
 from bench.restores.kubectl import Failed, Kubectl, Object, at, name_of, wait
 
 PREFIX = "judged"
-"""Of the name of each namespace, and of each object outside them."""
+"""The name prefix of the benchmark's namespaces and of its objects outside them."""
 LABEL = "bench.clusterspec/restores"
-"""On these objects too. Its value is the name of the story."""
+"""The label on those namespaces and objects. Its value is the story's name."""
 VELERO = "velero"
 LOCAL, RETAINED, HOST_PATH = (f"{PREFIX}-{name}" for name in ("local", "retained", "host-path"))
 KEYS = "store"
@@ -22,7 +22,10 @@ KEYS = "store"
 
 @dataclass(frozen=True)
 class Site:
-    """location: the spec of the lab's own BackupStorageLocation. folder: of this run, in that bucket."""
+    """The environment that all stories share.
+
+    location: the spec of the lab's BackupStorageLocation. folder: this run's prefix in that bucket.
+    """
 
     kubectl: Kubectl
     busybox: str
@@ -33,7 +36,7 @@ class Site:
 
     @property
     def url(self) -> str:
-        """Of the store."""
+        """The object store's URL."""
         return at(self.location, "config.s3Url")
 
     def path(self, name: str) -> str:
@@ -41,12 +44,12 @@ class Site:
         return f"{at(self.location, 'objectStorage.bucket')}/{self.folder}/{name}"
 
     def namespace(self, name: str, story: str) -> None:
-        """Create one in which a pod can start."""
+        """Create a namespace and wait for its default ServiceAccount."""
         self.kubectl.create("namespaces", "", {"kind": "Namespace", "metadata": labelled(name, story)})
-        wait(f"{name} has its account", lambda: self.kubectl.get("serviceaccounts", name, "default"), every=1)
+        wait(f"{name} has its ServiceAccount", lambda: self.kubectl.get("serviceaccounts", name, "default"), every=1)
 
     def secret(self, namespace: str, name: str, values: dict[str, str]) -> None:
-        """Create one."""
+        """Create a Secret."""
         self.kubectl.create(
             "secrets", namespace, {"kind": "Secret", "metadata": {"name": name}, "stringData": values}
         )
@@ -66,7 +69,7 @@ class Site:
         }
 
     def run(self, namespace: str, claims: list[str], script: str) -> str:
-        """Return what a script prints in a pod with these claims, which is gone afterwards."""
+        """Run a script in a temporary pod that mounts these PVCs, and return its output."""
         name, spec = f"script-{uuid4().hex[:6]}", {**self.pod(claims, script), "restartPolicy": "Never"}
         self.kubectl.create("pods", namespace, {"kind": "Pod", "metadata": {"name": name}, "spec": spec})
 
@@ -87,7 +90,7 @@ class Site:
 
 
 def volume_name(claim: str) -> str:
-    """It differs from the name of the claim, as it does in most charts."""
+    """Return a pod volume name that differs from the PVC's name, as in most charts."""
     return f"v-{claim}"
 
 
@@ -107,7 +110,7 @@ def claim(name: str, storage_class: str = LOCAL, metadata: Object | None = None)
 
 
 def prepare(kubectl: Kubectl) -> Site:
-    """Create the classes, and read the rest from what the variant has."""
+    """Create the StorageClasses, and read the other settings from the lab."""
     for name, volume_type, policy in (
         (LOCAL, "local", "Delete"),
         (RETAINED, "local", "Retain"),
@@ -153,7 +156,7 @@ def clear(kubectl: Kubectl) -> None:
             volume for volume in every if at(volume, "spec.storageClassName") in {LOCAL, RETAINED, HOST_PATH}
         ]
 
-    # A Restore needs its location to be deleted, and a Backup comes back from there.
+    # Order matters: deleting a Restore needs its location, and Velero resyncs Backups from a location.
     wait("the Restores are gone", lambda: not delete("restores.velero", VELERO))
     for resource in ("schedules.velero", "backupstoragelocations", "backups.velero", "configmaps"):
         delete(resource, VELERO)

@@ -1,6 +1,6 @@
-"""A story makes claims or a database in a namespace of its own, has a tool back them up, and changes them.
+"""A story is a test case that creates PVCs or a database in its own namespace, backs up, and changes them.
 
-It does not say what should come of that: only the judge does.
+A story has no expected result: a real restore decides (see `judge`).
 """
 
 from __future__ import annotations
@@ -15,14 +15,14 @@ from bench.restores.kubectl import Object, at, name_of, wait
 from bench.restores.site import LOCAL, PREFIX, Site
 
 FILES = ("documents/marker", "settings/marker")
-"""Each has the marker of its claim, which has returned only if both have."""
+"""The files that hold a PVC's marker. A restore succeeds only if both come back."""
 _WORDS = ("albums", "books", "films", "letters", "maps", "music", "notes", "photos", "recipes", "scans")
 _MOST_CLAIMS_OF_A_POD = 4
 
 
 @dataclass(frozen=True, slots=True)
 class Case:
-    """A claim or a database. state: what its owner has done, in words."""
+    """A PVC or database under test. `state` describes how it was set up or changed."""
 
     tool: str
     state: str
@@ -32,7 +32,7 @@ class Case:
 
 
 class Story:
-    """Its names and markers depend only on the seed and on its own name."""
+    """Builds a story's objects. Names and markers depend only on the seed and the story's name."""
 
     def __init__(self, site: Site, tool: str, name: str, seed: int) -> None:
         self.site, self.kubectl, self.tool = site, site.kubectl, tool
@@ -45,11 +45,11 @@ class Story:
         self._applications: list[tuple[str, Object]] = []
 
     def new_name(self) -> str:
-        """Return one for a claim, a database or an application."""
+        """Return a random name for a PVC, a database or an application."""
         return f"{self.random.choice(_WORDS)}-{self.random.getrandbits(16):04x}"
 
     def case(self, state: str, name: str = "") -> Case:
-        """Enter one, with a marker of its own."""
+        """Register a case with a unique marker."""
         name = name or self.new_name()
         self.cases[name] = Case(self.tool, state, self.namespace, name, self._marker())
         return self.cases[name]
@@ -60,13 +60,13 @@ class Story:
     def claim(
         self, state: str, *, name: str = "", storage_class: str = LOCAL, then: str = "", **metadata: Object
     ) -> str:
-        """Return the name of a claim that `start` will make. then: a command for its folder, after the marker."""
+        """Declare a PVC and return its name. `then` is a command to run in it after writing the marker."""
         name = self.case(state, name).name
         self._claims[name], self._unwritten[name] = sites.claim(name, storage_class, metadata), then
         return name
 
     def ordinary(self, count: int) -> Iterator[list[str]]:
-        """Yield the claims of one application after the other."""
+        """Declare `count` ordinary PVCs, and yield them in groups, one per application."""
         while count:
             own = self.random.randint(min(2, count), min(_MOST_CLAIMS_OF_A_POD, count))
             count -= own
@@ -75,7 +75,10 @@ class Story:
     def application(
         self, claims: Sequence[str], metadata: Object | None = None, pod: Object | None = None, **own: Object
     ) -> str:
-        """Return the name of a Deployment that `start` will make. metadata, pod: of its pod. own: its own metadata."""
+        """Declare a Deployment and return its name.
+
+        metadata, pod: the pod template's metadata and spec. own: the Deployment's metadata.
+        """
         name = self.new_name()
         spec = _of_workload(name, metadata or {}, pod or self.site.pod(claims))
         item = {"kind": "Deployment", "metadata": {"name": name, **own}, "spec": spec}
@@ -84,7 +87,7 @@ class Story:
         return name
 
     def stateful_set(self, metadata: Object | None = None) -> None:
-        """Declare one with two pods, each with the volume `data`."""
+        """Declare a StatefulSet with two pods, each with the volume `data`."""
         name, pod = self.new_name(), self.site.pod([])
         pod["containers"][0]["volumeMounts"] = [{"name": "data", "mountPath": "/data"}]
         for ordinal in range(2):
@@ -98,7 +101,7 @@ class Story:
         self._applications.append(("statefulsets", item))
 
     def start(self, *, stopped: Sequence[str] = (), pending: Sequence[str] = ()) -> None:
-        """Make what was declared since. No application writes a marker: it would do so again after a restore."""
+        """Create the declared objects. A one-off pod writes the markers, so restored pods cannot rewrite them."""
         self._write_markers()
         applications, self._applications = self._applications, []
         for resource, item in applications:
@@ -122,11 +125,11 @@ class Story:
             self.site.run(self.namespace, [*unwritten], "\n".join(lines))
 
     def pods(self, application: str) -> list[Object]:
-        """Return those of an application."""
+        """Return an application's pods."""
         return self.kubectl.list("pods", self.namespace, f"app={application}")
 
     def settle(self, application: str, resource: str = "deployments") -> None:
-        """Wait until it has the pods that it asks for, and no others."""
+        """Wait until the workload's rollout is complete and no old pods remain."""
 
         def is_settled() -> bool:
             item = self.kubectl.get(resource, self.namespace, application)
@@ -144,9 +147,9 @@ class Story:
         self.settle(application)
 
     def make_anew(self, claim: str, application: str, *, with_new_data: bool) -> None:
-        """Delete a claim and apply it again. Without new data, its marker is the one on its former volume."""
+        """Recreate a PVC. Without new data, the expected marker remains the one on the old volume."""
         self.change(application, replicas=0)
-        # An ended pod of a backup holds the claim too.
+        # A completed backup pod also blocks the PVC's deletion.
         for pod in self.kubectl.list("pods", self.namespace, "k8upjob"):
             self.kubectl.delete("pods", self.namespace, name_of(pod))
         self.site.remove("persistentvolumeclaims", self.namespace, claim)

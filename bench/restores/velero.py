@@ -1,4 +1,4 @@
-"""The stories of Velero, which copies files by its node agent."""
+"""Velero test cases, using file system backup through the node agent."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def _naming(*claims: str, key: str = _OPT_IN, separator: str = ",") -> Object:
 
 
 def _annotated(story: Story, state: str) -> str:
-    """Return an application with one claim, which its pod names."""
+    """Declare an application with one PVC that is opted in by a pod annotation."""
     claim = story.claim(state)
     return story.application([claim], _naming(claim))
 
@@ -52,7 +52,7 @@ def _runs(story: Story) -> list[Object]:
 
 
 def _run(story: Story) -> None:
-    """Let the Schedule itself start a run. Velero looks whether one is due when the spec changes."""
+    """Trigger a backup from the Schedule. Velero checks whether one is due when the spec changes."""
     before = len(_runs(story))
     time.sleep(2)
     _change(story, schedule="@every 1s")
@@ -164,7 +164,7 @@ def policy(story: Story) -> None:
 
 
 def two_runs(story: Story) -> None:
-    """Changes between one night and the next."""
+    """Change applications between two backups."""
     stopped = _annotated(story, "stopped between two runs")
     first, second = story.claim("in both of two runs"), story.claim("annotated between two runs")
     application = story.application([first, second], _naming(first))
@@ -184,7 +184,7 @@ def namespace_added(story: Story) -> None:
 
 
 def paused_after(story: Story) -> None:
-    """The Schedule has run once."""
+    """Pause the Schedule after one backup."""
     _annotated(story, "of a schedule that was paused after its run")
     _back_up(story)
     _change(story, paused=True)
@@ -198,7 +198,7 @@ def paused(story: Story) -> None:
 
 
 def expired(story: Story) -> None:
-    """Velero deletes the only copy."""
+    """Let the only backup expire."""
     _annotated(story, "whose only copy has expired")
     _back_up(story, ttl="1m")
     wait(f"the run of {story.namespace} has expired", lambda: not _runs(story), every=5)
@@ -212,13 +212,13 @@ def failing_hook(story: Story) -> None:
 
 
 def only_pods(story: Story) -> None:
-    """The files are copied, and the objects of the claims are not."""
+    """Back up the files but not the PVC objects."""
     _annotated(story, "in a run without the resource persistentvolumeclaims")
     _back_up(story, includedResources=["pods", "deployments"])
 
 
 def no_volumes(story: Story) -> None:
-    """The files are copied, and the objects of the volumes are not."""
+    """Back up the files but not the PersistentVolume objects."""
     _annotated(story, "in a run without the resources of the cluster")
     _back_up(story, includeClusterResources=False)
 

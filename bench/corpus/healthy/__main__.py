@@ -1,7 +1,7 @@
 """``python -m bench.corpus.healthy [STEP …]``: records real programs as healthy pods in the running lab.
 
-Without a step it takes all in their order, and removes the programs however it ends. It needs root, and apt's lists of
-Debian 12. The recordings replace tests/corpus/healthy/programs-*.
+By default, all steps run in order, and the programs are removed even after a failure. Requires root and Debian 12's apt
+package lists. The recordings replace tests/corpus/healthy/programs-*.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, pause
 
 _STEPS = {
-    "deploy": "start the programs and their visitors",
+    "deploy": "start the programs and their test clients",
     "steady": "wait, and record",
     "rollout": "replace every pod, and record",
     "reboot": "cut the node's power, and record when all is ready again",
-    "second-reboot": "the same again",
+    "second-reboot": "repeat the power cut, and record",
     "settled": "wait, and record",
     "remove": "remove the programs, also what a killed run left",
 }
@@ -31,13 +31,13 @@ _STEPS = {
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench.corpus.healthy", description=__doc__)
     parser.add_argument("steps", nargs="*", metavar="STEP", help="; ".join(map(": ".join, _STEPS.items())))
-    parser.add_argument("--node", default="worker0", help="the worker that runs them (worker0)")
+    parser.add_argument("--node", default="worker0", help="the worker that runs the programs (default: worker0)")
     parser.add_argument(
-        "--wait", type=int, default=420, metavar="SECONDS", help="of `steady` and `settled` (420)"
+        "--wait", type=int, default=420, metavar="SECONDS", help="how long `steady` and `settled` wait (default: 420)"
     )
     given = parser.parse_args()
     if unknown := [step for step in given.steps if step not in _STEPS]:
-        parser.error(f"{unknown[0]} is no step; choose from {', '.join(_STEPS)}")
+        parser.error(f"{unknown[0]} is not a step; choose from {', '.join(_STEPS)}")
     return given
 
 

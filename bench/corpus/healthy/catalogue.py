@@ -27,7 +27,7 @@ class Program:
     """The series that was recorded. Debian replaces the releases within it."""
     port: int
     command: str
-    """Split as a shell does, but run without one."""
+    """The command line. It is split with shell rules but runs without a shell."""
     setup: str = ""
     """The script of an init container."""
     files: Mapping[str, str] = field(default_factory=dict[str, str])
@@ -35,12 +35,12 @@ class Program:
     """Debian packages that it needs, and that its package only recommends."""
     tls: bool = False
     stateful: bool = False
-    """Whether it is a StatefulSet with a claim for /data; otherwise it is a Deployment."""
+    """Whether the program is a StatefulSet with a PVC for /data, rather than a Deployment."""
     replicas: int = 1
     path: str = ""
-    """What a client asks for, if the program speaks HTTP."""
+    """The URL path that clients request, if the program speaks HTTP."""
     request: str = ""
-    """What a client of another protocol sends first; each character is one byte."""
+    """The first client message, for other protocols. Each character is one byte."""
 
     @property
     def host(self) -> str:
@@ -49,7 +49,7 @@ class Program:
 
     @property
     def first_message(self) -> str:
-        """What a client sends after it has connected."""
+        """The message that a client sends after connecting."""
         return self.request or f"GET {self.path} HTTP/1.1\r\nHost: {self.name}\r\n\r\n"
 
 

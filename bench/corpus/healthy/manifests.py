@@ -1,4 +1,4 @@
-"""The objects of the programs and of their visitors."""
+"""Kubernetes manifests for the recorded programs and their test clients (the visitors)."""
 
 from __future__ import annotations
 

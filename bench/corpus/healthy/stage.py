@@ -1,4 +1,4 @@
-"""The programs on one worker of the running lab, and what happens to them there."""
+"""Deploy, restart and record the programs on one worker of the running lab."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _RAISED_MEMORY_BYTES = 9000 * 2**20
 
 
 class Stage:
-    """Raises Problem if the lab does not run, or has no such worker."""
+    """The programs on a lab worker. Raises Problem if the lab is down or has no such worker."""
 
     def __init__(self, programs: Sequence[Program], node: str) -> None:
         provider = LabProvider(inventory.load(paths.LAB_INVENTORY), Options())
@@ -39,7 +39,7 @@ class Stage:
         self._namespaces = sorted({program.namespace for program in programs})
 
     def deploy(self) -> None:
-        """Start the programs and their visitors; return when each has answered one."""
+        """Start the programs and their clients, and wait until every program has responded."""
         folder = image.obtain(self._programs)
         versions = image.versions(folder, self._programs)
         if self._memory_limit() == MEMORY:
@@ -130,7 +130,7 @@ class Stage:
         return self._lab.run(["ctr", f"--address={socket}", "--namespace=k8s.io", *arguments])
 
     def _certificate(self) -> dict[str, str]:
-        """Return a self-signed one, which outlasts the recordings."""
+        """Return a long-lived self-signed certificate and its key."""
         with tempfile.TemporaryDirectory() as folder:
             files = {name: Path(folder, name) for name in ("tls.crt", "tls.key")}
             request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650"
@@ -165,7 +165,7 @@ class Stage:
         return [item for item in items if not namespaces or item["metadata"]["namespace"] in namespaces]
 
     def _not_restarted(self, since: datetime) -> list[str]:
-        """Until the kubelet is back, the API shows the pods as ready as they were."""
+        """List pods that have not restarted yet. Readiness is stale until the kubelet is back."""
         return [
             pod["metadata"]["name"]
             for pod in self._list("pods", (*self._namespaces, manifests.VISITORS.namespace))

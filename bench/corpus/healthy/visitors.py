@@ -1,6 +1,6 @@
-"""``python3 visitors.py SERVERS.json``: the clients that every server meets, well-behaved or not, until it is ended.
+"""``python3 visitors.py SERVERS.json``: run well-behaved and misbehaving clients until terminated.
 
-It runs in a pod, and so imports only the standard library. It prints when a server answers for the first time.
+The script runs in a pod, so it imports only the standard library. It logs each server's first response.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from pathlib import Path
 _PAUSE_SECONDS = 4
 _ANSWER_SECONDS = 3
 _IDLE_SECONDS = 130
-"""Longer than most servers wait for a silent client: sshd, the most patient of them, waits 120."""
+"""Longer than the servers' idle timeouts; the longest is sshd's 120 s."""
 
 _TRUSTING = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 _TRUSTING.check_hostname = False
@@ -56,7 +56,7 @@ def _reset_on_close(connection: socket.socket) -> None:
 
 
 def ask(server: Server) -> bytes:
-    """Send the request, read the beginning of the answer, and leave without the protocol's goodbye."""
+    """Send the request, read the start of the response, and disconnect without a protocol shutdown."""
     with server.session() as connection:
         connection.sendall(server.message)
         return connection.recv(65536)
