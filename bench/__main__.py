@@ -54,24 +54,24 @@ def main() -> int:
         default=[],
         help="leave out a part of builds (repeatable)",
     )
-    given = parser.parse_args()
+    args = parser.parse_args()
     # kubectl of this environment is found as if the environment were activated.
     os.environ["PATH"] = f"{os.environ.get('PATH', '')}{os.pathsep}{Path(sys.executable).parent}"
     tools.use()
     try:
-        runs = list(PARTS[given.part](given))
+        runs = list(PARTS[args.part](args))
     except (Problem, InventoryErrors, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
     medians = {name: statistics.median(run[name] for run in runs) for name in runs[0]}
-    print(f"{given.part}: median and maximum of {len(runs)} runs")
+    print(f"{args.part}: median and maximum of {len(runs)} runs")
     for name, median in medians.items():
         print(f"  {name:<64} {median:9.2f} {max(run[name] for run in runs):9.2f}")
-    if given.json:
+    if args.json:
         machine = {"system": platform.platform(), "processors": os.cpu_count()}
         document = {"schema": 1, "machine": machine, "medians": medians, "runs": runs}
-        given.json.parent.mkdir(parents=True, exist_ok=True)
-        given.json.write_text(json.dumps(document, indent=1) + "\n")
+        args.json.parent.mkdir(parents=True, exist_ok=True)
+        args.json.write_text(json.dumps(document, indent=1) + "\n")
     return 0
 
 

@@ -30,7 +30,7 @@ _EXPECTED = {"Healthy": "green", "Suspended": "green", "Degraded": "red"}
 _AIMS = {"Healthy": 0.99, "Degraded": 0.85}
 _LATER = timedelta(hours=1)
 # notAfter, renewalTime, nextScheduleTime, expiration
-_PLANNED = re.compile(r"(?i)^next|notAfter|renewal|expir|valid")
+_FUTURE_TIME_KEY = re.compile(r"(?i)^next|notAfter|renewal|expir|valid")
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
@@ -51,9 +51,9 @@ def cases(folder: Path) -> Iterator[Case]:
     for listing in sorted(folder.rglob("health_test.yaml")):
         for test in _first_document(listing)["tests"]:
             path = listing.parent / (test.get("inputPath") or test["inputpath"])
-            item = _first_document(path)
-            item["metadata"] = {"name": "unnamed", **(item.get("metadata") or {})}
-            yield Case(str(path.relative_to(folder)), test["healthStatus"]["status"], item)
+            manifest = _first_document(path)
+            manifest["metadata"] = {"name": "unnamed", **(manifest.get("metadata") or {})}
+            yield Case(str(path.relative_to(folder)), test["healthStatus"]["status"], manifest)
 
 
 def _first_document(path: Path) -> JsonObject:
@@ -66,21 +66,21 @@ def _as_text(time: date) -> str:
     return time.isoformat().replace("+00:00", "Z")
 
 
-def _times(node: object) -> Iterator[datetime]:
+def _find_timestamps(node: object) -> Iterator[datetime]:
     if isinstance(node, dict):
         for key, value in cast("JsonObject", node).items():
-            if not _PLANNED.search(key):
-                yield from _times(value)
+            if not _FUTURE_TIME_KEY.search(key):
+                yield from _find_timestamps(value)
     elif isinstance(node, list):
         for value in cast("list[Any]", node):
-            yield from _times(value)
+            yield from _find_timestamps(value)
     elif isinstance(node, str) and "T" in node and (time := moment(node)):
         yield time
 
 
 def findings(case: Case) -> tuple[Finding, ...]:
     """Check one test object in isolation and return its findings."""
-    last = max(_times([case.item["metadata"], case.item.get("status")]), default=datetime.now(UTC))
+    last = max(_find_timestamps([case.item["metadata"], case.item.get("status")]), default=datetime.now(UTC))
     # One object of a kind does not show that there is no other.
     return health.findings(health.of_objects([case.item], taken=last + _LATER, complete={}))
 
@@ -92,49 +92,64 @@ def colour(found: Sequence[Finding]) -> str:
     return "warning" if found else "green"
 
 
-def _table(judged: Judged) -> Iterator[str]:
-    counts = Counter((case.verdict, colour(found)) for case, found in judged)
+def _format_table(evaluated: Judged) -> Iterator[str]:
+    counts = Counter((case.verdict, colour(case_findings)) for case, case_findings in evaluated)
     yield f"{'Argo CD says':<14}" + "".join(f"{name:>9}" for name in _COLOURS)
-    for verdict in sorted({case.verdict for case, _ in judged}):
+    for verdict in sorted({case.verdict for case, _ in evaluated}):
         yield f"{verdict:<14}" + "".join(f"{counts[verdict, name]:>9}" for name in _COLOURS)
 
 
-def _shares(judged: Judged) -> Iterator[str]:
+def _format_agreement(evaluated: Judged) -> Iterator[str]:
     for verdict, aim in _AIMS.items():
-        wanted = _EXPECTED[verdict]
-        results = [found for case, found in judged if case.verdict == verdict]
-        by_all = sum(colour(found) == wanted for found in results)
+        expected_colour = _EXPECTED[verdict]
+        results = [case_findings for case, case_findings in evaluated if case.verdict == verdict]
+        by_all = sum(colour(case_findings) == expected_colour for case_findings in results)
         by_status = sum(
-            colour([finding for finding in found if finding.check == "conditions"]) == wanted
-            for found in results
+            colour([finding for finding in case_findings if finding.check == "conditions"]) == expected_colour
+            for case_findings in results
         )
         total = max(len(results), 1)
         yield (
-            f"{verdict}: {by_all / total:.1%} {wanted} in all scenarios, {by_status / total:.1%} in objects-ready "
+            f"{verdict}: {by_all / total:.1%} {expected_colour} in all scenarios, "
+            f"{by_status / total:.1%} in objects-ready "
             f"alone; the aim is {aim:.0%}"
         )
-    degraded = (found for case, found in judged if case.verdict == "Degraded" and colour(found) == "red")
-    by_entry = sum(all(finding.rule is KNOWN_STATE for finding in found) for found in degraded)
+    degraded = (
+        case_findings
+        for case, case_findings in evaluated
+        if case.verdict == "Degraded" and colour(case_findings) == "red"
+    )
+    by_entry = sum(
+        all(finding.rule is KNOWN_STATE for finding in case_findings) for case_findings in degraded
+    )
     yield f"Of the Degraded that are red, {by_entry} are so by an entry of operators.toml"
 
 
-def _disagreements(judged: Judged) -> Iterator[str]:
-    for case, found in judged:
-        if _EXPECTED.get(case.verdict, colour(found)) != colour(found):
-            yield ": ".join((f"{case.verdict}, {colour(found)}", case.name, *map(str, found[:1])))
+def _format_disagreements(evaluated: Judged) -> Iterator[str]:
+    for case, case_findings in evaluated:
+        if _EXPECTED.get(case.verdict, colour(case_findings)) != colour(case_findings):
+            yield ": ".join(
+                (f"{case.verdict}, {colour(case_findings)}", case.name, *map(str, case_findings[:1]))
+            )
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Print the confusion matrix and the agreement rates."""
     parser = argparse.ArgumentParser(prog="python -m bench.argo", description=__doc__)
     parser.add_argument("checkout", type=Path)
-    parser.add_argument("--list", action="store_true", help="list the objects on which clusterspec and Argo CD disagree")
+    parser.add_argument(
+        "--list", action="store_true", help="list the objects on which clusterspec and Argo CD disagree"
+    )
     options = parser.parse_args(arguments)
     folder = options.checkout / "resource_customizations"
-    judged = [(case, findings(case)) for case in cases(folder)]
-    if not judged:
+    evaluated = [(case, findings(case)) for case in cases(folder)]
+    if not evaluated:
         parser.error(f"{folder} has no health_test.yaml; name a checkout of argoproj/argo-cd")
-    lines = (*_table(judged), *_shares(judged), *(_disagreements(judged) if options.list else ()))
+    lines = (
+        *_format_table(evaluated),
+        *_format_agreement(evaluated),
+        *(_format_disagreements(evaluated) if options.list else ()),
+    )
     sys.stdout.write("\n".join(lines) + "\n")
     return 0
 

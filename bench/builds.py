@@ -40,30 +40,41 @@ OPTIONAL = ("alone", "conformance", "outage")
 _OUTAGE = "API outage after a power cut of the VIP's holder, s"
 
 
-def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Build both labs from scratch, one after the other."""
-    skipped = getattr(given, "skip", ())
-    for _ in range(given.runs):
-        one = 0.0 if "alone" in skipped else _alone(load(INVENTORY))
+    skipped = getattr(args, "skip", ())
+    for _ in range(args.runs):
+        single_node_seconds = 0.0 if "alone" in skipped else _time_single_node(load(INVENTORY))
         with whole() as (provider, target):
             phases = read(provider.state / "phases.jsonl")
             build = json.loads((provider.state / "builds.jsonl").read_text().splitlines()[-1])
-            ready = next(each.started + each.seconds for each in phases if each.unit == nodes.UNIT.name)
+            ready = next(phase.started + phase.seconds for phase in phases if phase.unit == nodes.UNIT.name)
             hold = provider.inventory.patience["node_ready"].hold
-            five = ready - min(each.started for each in phases) - hold
+            five_node_seconds = ready - min(phase.started for phase in phases) - hold
             layers = {
-                layer: [each for each in phases if each.layer == layer]
-                for layer in sorted({each.layer for each in phases})
+                layer: [phase for phase in phases if phase.layer == layer]
+                for layer in sorted({phase.layer for phase in phases})
             }
             yield {
-                "five nodes Ready from nothing, s": five,
-                **({"one etcd, API server and kubelet Ready alone, s": one} if one else {}),
-                **({"the first as a multiple of the second (aim: at most 2.5)": five / one} if one else {}),
+                "five nodes Ready from nothing, s": five_node_seconds,
+                **(
+                    {"one etcd, API server and kubelet Ready alone, s": single_node_seconds}
+                    if single_node_seconds
+                    else {}
+                ),
+                **(
+                    {
+                        "the first as a multiple of the second (aim: at most 2.5)": five_node_seconds
+                        / single_node_seconds
+                    }
+                    if single_node_seconds
+                    else {}
+                ),
                 "full bootstrap, s": build["seconds"],
                 **{
-                    f"{layer}, s": max(each.started + each.seconds for each in own)
-                    - min(each.started for each in own)
-                    for layer, own in layers.items()
+                    f"{layer}, s": max(phase.started + phase.seconds for phase in layer_phases)
+                    - min(phase.started for phase in layer_phases)
+                    for layer, layer_phases in layers.items()
                 },
                 "peak memory, MiB (aim: under 4096)": build["peak_memory_bytes"] / 2**20,
                 **({} if "outage" in skipped else {_OUTAGE: outage.measure(target)}),
@@ -82,30 +93,32 @@ def whole() -> Generator[tuple[LabProvider, Target]]:
         provider.destroy()
 
 
-def _alone(inventory: Inventory) -> float:
+def _time_single_node(inventory: Inventory) -> float:
     """Build one etcd, API server and kubelet from nothing, and remove them; returns seconds until the node is Ready."""
     first = inventory.controlplanes[0]
     # The single API server also answers at the VIP.
-    one = Strict.of(replace(inventory, nodes=(first,), vips=replace(inventory.vips, api=first.address)))
-    plan = topology.from_inventory(one)
+    single_node = Strict.of(
+        replace(inventory, nodes=(first,), vips=replace(inventory.vips, api=first.address))
+    )
+    plan = topology.from_inventory(single_node)
     smaller = replace(plan, hosts=tuple(host for host in plan.hosts if host.role not in OUTSIDE))
     sweep.sweep(ALONE)
     try:
-        lab = Lab(ALONE, one, smaller, artifacts.ensure())
+        lab = Lab(ALONE, single_node, smaller, artifacts.ensure())
         lab.state.mkdir(parents=True, mode=0o700)
-        begun = time.perf_counter()
-        converge(_units(), lab, build="alone", listener=Console())
-        return time.perf_counter() - begun
+        start_time = time.perf_counter()
+        converge(_list_minimal_units(), lab, build="alone", listener=Console())
+        return time.perf_counter() - start_time
     finally:
         sweep.sweep(ALONE)
 
 
-def _units() -> Iterable[Unit[Lab]]:
+def _list_minimal_units() -> Iterable[Unit[Lab]]:
     for unit in discovery.discover():
         if unit.name in NEEDED:
             yield replace(unit, needs=tuple(need for need in unit.needs if need in NEEDED))
     ready = Gate(
-        observe=_status,
+        observe=_read_ready_status,
         until=lambda status: status == "True",
         expected="the node is Ready",
         timeouts="kubelet",
@@ -122,9 +135,9 @@ def _start_kubelet(lab: Lab) -> None:
     kubelet.start(lab)
 
 
-def _status(lab: Lab) -> str:
+def _read_ready_status(lab: Lab) -> str:
     """Read the node's Ready condition as super-admin; admin has no RBAC until kubeadm's last phase."""
     path = '--output=jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}'
     kubectl = [str(lab.artifacts.bin / "kubectl"), f"--kubeconfig={lab.pki / 'super-admin.conf'}"]
-    done = lab.vantage("workstation").run([*kubectl, "get", "nodes", path], timeout=10)
-    return done.stdout if done.returncode == 0 else done.stderr
+    process = lab.vantage("workstation").run([*kubectl, "get", "nodes", path], timeout=10)
+    return process.stdout if process.returncode == 0 else process.stderr

@@ -21,7 +21,7 @@ from tests.apiserver.server import ADMIN, ApiServer, started
 
 SIZES = (500, 5000)
 _FEW = 8
-_PROCESSOR = "seconds of processor"
+_CPU_SECONDS = "seconds of processor"
 _KUBECTL = str(Path(sys.executable).with_name("kubectl"))
 _REPLICAS, _WORKLOADS = 10, 10
 """Pods of a Deployment, and Deployments of a namespace."""
@@ -33,7 +33,7 @@ _CONTAINER = {
 """This container makes a pod about 5 KB, a typical size."""
 
 
-class _Quick(ApiServer):
+class _KeepAliveServer(ApiServer):
     """The same server over one connection: a handshake for each request would take most of the time."""
 
     session: requests.Session
@@ -42,49 +42,52 @@ class _Quick(ApiServer):
         self, method: str, path: str, body: Any = None, *, content_type: str = "application/json"
     ) -> Any:
         headers = {"Authorization": f"Bearer {self.tokens[ADMIN]}", "Content-Type": content_type}
-        answer = self.session.request(
+        response = self.session.request(
             method, self.url + path, json=body, headers=headers, verify=str(self.authority), timeout=60
         )
-        answer.raise_for_status()
-        return answer.json()
+        response.raise_for_status()
+        return response.json()
 
 
-def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Yield the figures of a healthy cluster of each size, and of the largest with a crash loop."""
-    runs = [dict[str, float]() for _ in range(given.runs)]
+    runs = [dict[str, float]() for _ in range(args.runs)]
     with tempfile.TemporaryDirectory() as name, started(Path(name)) as server, requests.Session() as session:
         session.trust_env = False
-        quick = _Quick(server.folder, server.port, server.tokens)
+        quick = _KeepAliveServer(server.folder, server.port, server.tokens)
         quick.session = session
         objects.k3s_node(quick)
         objects.Namespace(quick, "home", _CONTAINER).workload("app", *[objects.READY] * _FEW)
         kinds = server.kubectl("api-resources", "--verbs=list", "-o", "name").split()
         for before, size in zip((0, 0, *SIZES), (0, *SIZES), strict=False):
-            _fill(quick, before, size)
+            _create_pods(quick, before, size)
             for run in runs:
-                run.update(_beside_kubectl(server, kinds, f"{size or _FEW:,} pods"))
+                run.update(_compare_with_kubectl(server, kinds, f"{size or _FEW:,} pods"))
         objects.Namespace(quick, "broken").workload("wiki", objects.crashing())
         for run in runs:
-            run.update(_checked(server, f"{SIZES[-1]:,} pods and a crash loop", status=1))
+            run.update(_measure_check(server, f"{SIZES[-1]:,} pods and a crash loop", status=1))
     yield from runs
 
 
-def _fill(server: ApiServer, before: int, size: int) -> None:
+def _create_pods(server: ApiServer, before: int, size: int) -> None:
     for first in range(before, size, _REPLICAS * _WORKLOADS):
-        space = objects.Namespace(server, f"team-{first}", _CONTAINER)
+        namespace = objects.Namespace(server, f"team-{first}", _CONTAINER)
         for number in range(_WORKLOADS):
-            space.workload(f"app{number}", *[objects.READY] * _REPLICAS)
+            namespace.workload(f"app{number}", *[objects.READY] * _REPLICAS)
 
 
-def _beside_kubectl(server: ApiServer, kinds: Sequence[str], what: str) -> dict[str, float]:
+def _compare_with_kubectl(server: ApiServer, kinds: Sequence[str], what: str) -> dict[str, float]:
     """Return the figures of a check, and its CPU time relative to `kubectl get` of every kind."""
     command = [_KUBECTL, f"--kubeconfig={server.kubeconfig}", "get", ",".join(kinds), "-A", "-o", "json"]
-    reference = used_by(command, server.folder, f"kubectl with {what}", status=0)[_PROCESSOR]
-    figures = _checked(server, what, status=0)
-    return {**figures, f"{what}: processor relative to kubectl": figures[f"{what}: {_PROCESSOR}"] / reference}
+    reference = used_by(command, server.folder, f"kubectl with {what}", status=0)[_CPU_SECONDS]
+    figures = _measure_check(server, what, status=0)
+    return {
+        **figures,
+        f"{what}: processor relative to kubectl": figures[f"{what}: {_CPU_SECONDS}"] / reference,
+    }
 
 
-def _checked(server: ApiServer, what: str, *, status: int) -> dict[str, float]:
+def _measure_check(server: ApiServer, what: str, *, status: int) -> dict[str, float]:
     command = [sys.executable, "-m", "clusterspec", "check", f"--kubeconfig={server.kubeconfig}"]
     figures = used_by(command, server.folder, f"the check of {what}", status=status)
     return {f"{what}: {name}": value for name, value in figures.items()}
@@ -93,16 +96,16 @@ def _checked(server: ApiServer, what: str, *, status: int) -> dict[str, float]:
 def used_by(command: Sequence[str], folder: Path, what: str, *, status: int) -> dict[str, float]:
     """Run a command, and return its time and its memory. Raises Problem if it ends with another status."""
     environment = {**os.environ, "PYTHONPATH": str(paths.ROOT), "PYTHONDONTWRITEBYTECODE": ""}
-    log, began = folder / "check.log", time.monotonic()
+    log, start_time = folder / "check.log", time.monotonic()
     with (
         log.open("wb") as output,
         subprocess.Popen(command, cwd=folder, env=environment, stdout=output, stderr=output) as process,
     ):
-        _, ended, used = os.wait4(process.pid, 0)
-    if os.waitstatus_to_exitcode(ended) != status:
+        _, wait_status, usage = os.wait4(process.pid, 0)
+    if os.waitstatus_to_exitcode(wait_status) != status:
         raise Problem(f"{what} has the wrong exit status", log.read_text(encoding="utf-8")[-2000:])
     return {
-        "seconds": time.monotonic() - began,
-        _PROCESSOR: used.ru_utime + used.ru_stime,
-        "peak memory, MiB": used.ru_maxrss / 1024,
+        "seconds": time.monotonic() - start_time,
+        _CPU_SECONDS: usage.ru_utime + usage.ru_stime,
+        "peak memory, MiB": usage.ru_maxrss / 1024,
     }

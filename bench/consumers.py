@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 SHOWN = 15
-_EVERY = 3.0
+_SAMPLE_SECONDS = 3.0
 _TICKS = 100
 _RECORD = struct.Struct("16xI12x2H12x16s")
 """Of `struct acct_v3`: the PID, the times in user and kernel mode, and the name."""
@@ -40,11 +40,11 @@ def ended(accounting: bytes) -> Iterator[Process]:
     """Yield the processes in a file of the kernel's accounting."""
     for pid, *times, name in _RECORD.iter_unpack(accounting):
         # comp_t: 13 bits, and an exponent of 8.
-        ticks = sum((each & 0x1FFF) << 3 * (each >> 13) for each in times)
+        ticks = sum((encoded_time & 0x1FFF) << 3 * (encoded_time >> 13) for encoded_time in times)
         yield Process(pid, name.partition(b"\0")[0].decode(errors="replace"), ticks / _TICKS)
 
 
-def _running() -> Iterator[Process]:
+def _list_processes() -> Iterator[Process]:
     for pid in _pids():
         with suppress(OSError):
             start, _, rest = Path(f"/proc/{pid}/stat").read_text().rpartition(") ")
@@ -55,7 +55,7 @@ def _pids() -> list[int]:
     return [int(entry.name) for entry in Path("/proc").iterdir() if entry.name.isdigit()]
 
 
-def _program(pid: int) -> str:
+def _read_program_name(pid: int) -> str:
     """Return the executable's name, or "" for a kernel thread. Accounting has only the last thread's name."""
     with suppress(OSError):
         name = Path(f"/proc/{pid}/exe").readlink().name
@@ -69,7 +69,7 @@ def _program(pid: int) -> str:
 
 
 @contextmanager
-def _accounting(file: str) -> Generator[None]:
+def _enable_accounting(file: str) -> Generator[None]:
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.acct(file.encode()):
         sys.exit(f"error: there is no process accounting: {os.strerror(ctypes.get_errno())}")
@@ -81,18 +81,23 @@ def _accounting(file: str) -> Generator[None]:
 
 def measure(command: Sequence[str]) -> tuple[int, Counter[str]]:
     """Return the command's exit status, and the ticks of each program."""
-    before = {each.pid: each.seconds for each in _running()}
+    before = {sample.pid: sample.seconds for sample in _list_processes()}
     latest: dict[int, Process] = {}
 
     def sample_processes() -> None:
-        latest.update({each.pid: each._replace(name=_program(each.pid) or each.name) for each in _running()})
+        latest.update(
+            {
+                sample.pid: sample._replace(name=_read_program_name(sample.pid) or sample.name)
+                for sample in _list_processes()
+            }
+        )
 
     with tempfile.NamedTemporaryFile() as file:
-        with _accounting(file.name), subprocess.Popen(command) as process:
+        with _enable_accounting(file.name), subprocess.Popen(command) as process:
             while process.poll() is None:
                 sample_processes()
                 with suppress(subprocess.TimeoutExpired):
-                    process.wait(_EVERY)
+                    process.wait(_SAMPLE_SECONDS)
         sample_processes()
         accounted = list(ended(file.read()))
     return process.returncode, by_program(before, latest.values(), accounted)
@@ -105,26 +110,29 @@ def by_program(
 
     The accounting samples at the kernel's ticks, and so misses up to half the time of a program that timers wake.
     """
-    left, used = {each.pid: each for each in seen}, Counter[str]()
-    for end in sorted(accounted, key=lambda each: -each.seconds):  # of two with one PID, the longer was seen
-        last = left.pop(end.pid, None)
+    unaccounted, ticks_by_program = {sample.pid: sample for sample in seen}, Counter[str]()
+    for end in sorted(
+        accounted, key=lambda sample: -sample.seconds
+    ):  # of two with one PID, the longer was seen
+        last = unaccounted.pop(end.pid, None)
         seconds = max(last.seconds, end.seconds) - before.get(end.pid, 0.0) if last else end.seconds
-        used[(last or end).name] += round(seconds * _TICKS)
-    for last in left.values():
-        used[last.name] += round((last.seconds - before.get(last.pid, 0.0)) * _TICKS)
-    return used
+        ticks_by_program[(last or end).name] += round(seconds * _TICKS)
+    for last in unaccounted.values():
+        ticks_by_program[last.name] += round((last.seconds - before.get(last.pid, 0.0)) * _TICKS)
+    return ticks_by_program
 
 
 def main() -> int:
     """Print the table after the command's own output; return its exit status."""
     if not sys.argv[1:] or sys.argv[1].startswith("-"):
         sys.exit(__doc__)
-    begun = time.monotonic()
-    status, used = measure(sys.argv[1:])
+    start_time = time.monotonic()
+    status, ticks_by_program = measure(sys.argv[1:])
     rows = [
-        (name, ticks / _TICKS) for name, ticks in (*used.most_common(SHOWN), ("all programs", used.total()))
+        (name, ticks / _TICKS)
+        for name, ticks in (*ticks_by_program.most_common(SHOWN), ("all programs", ticks_by_program.total()))
     ]
-    for name, seconds in (*rows, ("elapsed", time.monotonic() - begun)):
+    for name, seconds in (*rows, ("elapsed", time.monotonic() - start_time)):
         sys.stdout.write(f"{seconds:7.0f} s  {name}\n")
     return status
 

@@ -17,26 +17,26 @@ from clusterspec.repository.read import read
 from clusterspec.repository.reading.programs import Rendered, Runner
 
 
-def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Render and check, alternately."""
-    if given.repository is None:
+    if args.repository is None:
         raise OSError("--repository is missing")
-    root = given.repository.absolute()
-    for _ in range(given.runs):
-        before = _of_children()
+    root = args.repository.absolute()
+    for _ in range(args.runs):
+        before = _read_child_cpu_seconds()
         _render(root)
-        rendered, begun = _of_children(), time.perf_counter()
+        rendered, start_time = _read_child_cpu_seconds(), time.perf_counter()
         command = [sys.executable, "-m", "clusterspec", "decisions", "--output=json", str(root)]
-        done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
-        bare, ours = rendered - before, _of_children() - rendered
-        if done.stderr:
-            raise OSError(done.stderr.decode(errors="replace"))
-        verdicts = [each for each in json.loads(done.stdout)["rules"].values() if each != "off"]
+        process = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
+        bare, check_cpu = rendered - before, _read_child_cpu_seconds() - rendered
+        if process.stderr:
+            raise OSError(process.stderr.decode(errors="replace"))
+        verdicts = [verdict for verdict in json.loads(process.stdout)["rules"].values() if verdict != "off"]
         yield {
             "kustomize and helm alone, processor s": bare,
-            "the command, processor s": ours,
-            "the second as a multiple of the first (aim: at most 1.2)": ours / bare,
-            "the command, s": time.perf_counter() - begun,
+            "the command, processor s": check_cpu,
+            "the second as a multiple of the first (aim: at most 1.2)": check_cpu / bare,
+            "the command, s": time.perf_counter() - start_time,
             "rules that are on": len(verdicts),
             "of which unknown (aim: at most 15 %)": verdicts.count("unknown"),
         }
@@ -48,11 +48,13 @@ def _render(root: Path) -> None:
 
     def bare(runner: Runner, program: str, arguments: Sequence[str]) -> Rendered:
         if program == "kustomize":
-            around = Path(arguments[-1], "kustomization.yaml")
+            wrapper_file = Path(arguments[-1], "kustomization.yaml")
             kept = {
-                key: value for key, value in json.loads(around.read_bytes()).items() if key != "buildMetadata"
+                key: value
+                for key, value in json.loads(wrapper_file.read_bytes()).items()
+                if key != "buildMetadata"
             }
-            around.write_text(json.dumps(kept))
+            wrapper_file.write_text(json.dumps(kept))
         return run(runner, program, arguments)
 
     def usual(runner: Runner) -> dict[str, str]:
@@ -62,7 +64,7 @@ def _render(root: Path) -> None:
         read(root)
 
 
-def _of_children() -> float:
+def _read_child_cpu_seconds() -> float:
     """Return the CPU seconds used by all child processes that have exited."""
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime

@@ -22,7 +22,7 @@ from clusterspec.reports import store
 from clusterspec.reports.model import Run, Verdict
 
 _FIRST = "bootstrap 1"
-_STARTS = 20.0
+_STARTUP_SECONDS = 20.0
 """Seconds before a record begins, in which the workers start and collect."""
 
 
@@ -32,30 +32,38 @@ def renewed(before: Reference, run: Run, built: Mapping[str, Artifact], machine:
     def second(stamp: str) -> float:
         return (datetime.fromisoformat(stamp) - datetime.fromisoformat(run.started)).total_seconds()
 
-    phases = [each for each in run.phases if each.build == _FIRST]
-    ran = [each for each in run.scenarios if each.started]
+    phases = [phase for phase in run.phases if phase.build == _FIRST]
+    ran = [scenario for scenario in run.scenarios if scenario.started]
     # The run may have begun by compiling.
-    origin = max(min(second(each.started) for each in phases) - 10, 0)
+    origin = max(min(second(phase.started) for phase in phases) - 10, 0)
     # A unit may run more than once; its first end counts.
-    units = {each.unit: round(second(each.started) + each.seconds - origin, 1) for each in reversed(phases)}
+    units = {
+        phase.unit: round(second(phase.started) + phase.seconds - origin, 1) for phase in reversed(phases)
+    }
     # A red scenario waits until its time limit.
-    taken = {
-        each.id: round(each.seconds, 1) for each in ran if not each.verdict.red or "planned" in each.tags
+    measured = {
+        scenario.id: round(scenario.seconds, 1)
+        for scenario in ran
+        if not scenario.verdict.red or "planned" in scenario.tags
     }
     kept = {name: seconds for name, seconds in before.scenarios.items() if name in run.pins}
-    unbroken = not any("disruptive" in each.tags and each.verdict is Verdict.PASS for each in ran)
-    whole = round(second(run.finished) - origin + _STARTS)
-    removal = second(run.finished) - max(second(each.started) + each.seconds for each in ran)
-    build = round(min(second(each.started) for each in ran) - origin, 1)
+    unbroken = not any("disruptive" in scenario.tags and scenario.verdict is Verdict.PASS for scenario in ran)
+    total_seconds = round(second(run.finished) - origin + _STARTUP_SECONDS)
+    removal = second(run.finished) - max(second(scenario.started) + scenario.seconds for scenario in ran)
+    build = round(min(second(scenario.started) for scenario in ran) - origin, 1)
     return replace(
         before,
         machine=machine,
         build=build,
         removal=round(removal, 1) if "--keep" not in run.command else before.removal,
-        commands={**before.commands, "run" if unbroken else "bootstrap": whole, "lab-up": round(build)},
+        commands={
+            **before.commands,
+            "run" if unbroken else "bootstrap": total_seconds,
+            "lab-up": round(build),
+        },
         artifacts={**before.artifacts, **built},
         units=units,
-        scenarios={**kept, **taken},
+        scenarios={**kept, **measured},
     )
 
 
@@ -65,7 +73,7 @@ def written(known: Reference) -> str:
     def table(value: object) -> str:
         if not isinstance(value, dict):
             return json.dumps(value)
-        rows = (f"  {json.dumps(name)}: {json.dumps(each)}" for name, each in sorted(value.items()))
+        rows = (f"  {json.dumps(name)}: {json.dumps(entry)}" for name, entry in sorted(value.items()))
         return "{\n" + ",\n".join(rows) + "\n }" if value else "{}"
 
     return "{\n" + ",\n".join(f' "{name}": {table(value)}' for name, value in asdict(known).items()) + "\n}\n"
@@ -74,13 +82,15 @@ def written(known: Reference) -> str:
 def main(arguments: Sequence[str] | None = None) -> int:
     """Renew the file; return 1 if the run is not suitable."""
     parser = argparse.ArgumentParser(prog="python -m bench.durations", description=__doc__)
-    parser.add_argument("run", nargs="?", type=Path, default=paths.runs(), help="the run's directory (default: the newest)")
+    parser.add_argument(
+        "run", nargs="?", type=Path, default=paths.runs(), help="the run's directory (default: the newest)"
+    )
     try:
         run = store.load(store.find(parser.parse_args(arguments).run))
     except store.UnreadableRun as problem:
         sys.stderr.write(f"error: {problem}\n")
         return 1
-    first = [each.outcome for each in run.phases if each.build == _FIRST]
+    first = [phase.outcome for phase in run.phases if phase.build == _FIRST]
     if (
         set(first) != {"ready"}
         or not run.finished
@@ -94,15 +104,15 @@ def main(arguments: Sequence[str] | None = None) -> int:
         return 1
     file = watching.measured(cache.default_root())
     built = (
-        {name: Artifact(**each) for name, each in json.loads(file.read_bytes()).items()}
+        {name: Artifact(**fields) for name, fields in json.loads(file.read_bytes()).items()}
         if file.exists()
         else {}
     )
-    known = renewed(reference.load(), run, built, reference.this_machine())
-    reference.FILE.write_text(written(known), encoding="utf-8")
+    updated = renewed(reference.load(), run, built, reference.this_machine())
+    reference.FILE.write_text(written(updated), encoding="utf-8")
     sys.stdout.write(
-        f"{reference.FILE}: {len(known.units)} units and {len(known.scenarios)} scenarios, after {run.id}; "
-        f"{len(built)} of {len(known.artifacts)} artifacts from the cache\n"
+        f"{reference.FILE}: {len(updated.units)} units and {len(updated.scenarios)} scenarios, after {run.id}; "
+        f"{len(built)} of {len(updated.artifacts)} artifacts from the cache\n"
     )
     return 0
 

@@ -34,38 +34,38 @@ FIRST = "gitea"
 """The application whose unit is ready first, and the name of that unit."""
 
 
-def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Sign a new user in at each application of a running lab, again and again."""
-    if given.inventory is None:
+    if args.inventory is None:
         raise OSError("--inventory is missing")
-    target = provider_for(load(given.inventory), Options()).attach()
-    found: dict[str, float] = {}
+    target = provider_for(load(args.inventory), Options()).attach()
+    timings: dict[str, float] = {}
     for party in target.inventory.relying_parties:
         first, *others = sign_ins(target, party, 1 + LOGINS)
-        found |= {
+        timings |= {
             f"{party}, first sign-in of a user, s": first,
             f"{party}, median of {LOGINS} more, s": statistics.median(others),
             f"{party}, 95th percentile, s": statistics.quantiles(others, n=20, method="inclusive")[-1],
         }
-    yield found
+    yield timings
 
 
-def first(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+def first(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Sign in at a lab, and add that time to the phases of the lab's bootstrap from nothing."""
-    if given.inventory is not None:
-        target = provider_for(load(given.inventory), Options()).attach()
-        yield _since_nothing(target, given.inventory.parent)
+    if args.inventory is not None:
+        target = provider_for(load(args.inventory), Options()).attach()
+        yield _time_first_login(target, args.inventory.parent)
     else:
         with builds.whole() as (provider, target):
-            yield _since_nothing(target, provider.state)
+            yield _time_first_login(target, provider.state)
 
 
-def _since_nothing(target: Target, state: Path) -> Mapping[str, float]:
+def _time_first_login(target: Target, state: Path) -> Mapping[str, float]:
     (seconds,) = sign_ins(target, FIRST, 1)
     phases = of_one_build(read(state / "phases.jsonl"))
-    begun = min(each.started for each in phases.values())
-    ready = {name: each.started + each.seconds - begun for name, each in phases.items()}
-    needs = {each.name: each.needs for each in discovery.discover()}
+    start_time = min(phase.started for phase in phases.values())
+    ready = {name: phase.started + phase.seconds - start_time for name, phase in phases.items()}
+    needs = {definition.name: definition.needs for definition in discovery.discover()}
     unit = FIRST if FIRST in phases else f"{FIRST}_oidc"
     return {
         **{f"{name} ready, s": ready[name] for name in critical(phases, needs, unit)},
@@ -79,28 +79,28 @@ def sign_ins(target: Target, party: str, number: int) -> Sequence[float]:
     inventory, internet = target.inventory, target.vantages["internet"]
     if inventory.identity is None:
         raise OSError("the inventory has no [identity]")
-    planned = inventory.relying_parties[party]
-    site, provider = Site(planned.login_start, planned.role or ""), PROVIDERS[inventory.identity.kind]
+    client = inventory.relying_parties[party]
+    site, provider = Site(client.login_start, client.role or ""), PROVIDERS[inventory.identity.kind]
     api = Api(target.kubeconfig, target.vantages["workstation"])
     with tempfile.TemporaryDirectory(prefix="clusterspec-bench-") as profile, ExitStack() as stack:
         file = partial(_credential, target, api, stack)
-        made = people(inventory, internet, file, Run("bench", party), _report)
+        test_users = people(inventory, internet, file, Run("bench", party), _report)
         try:
-            user = made.make()
+            user = test_users.make()
             with Browser(Path(profile), inventory.public_roots) as browser:
-                found: list[float] = []
+                durations: list[float] = []
                 for _ in range(number):
                     with browser.visitor(internet) as visitor:
                         password = user.password.reveal()
-                        came = login.sign_in(
+                        outcome = login.sign_in(
                             visitor, APPLICATIONS[party].pages, provider, site, user.username, password
                         )
-                    if not isinstance(came, Landed):
-                        raise OSError(f"the sign-in at {party} failed: {came}")
-                    found.append(came.seconds)
-                return found
+                    if not isinstance(outcome, Landed):
+                        raise OSError(f"the sign-in at {party} failed: {outcome}")
+                    durations.append(outcome.seconds)
+                return durations
         finally:
-            made.remove()
+            test_users.remove()
 
 
 def _credential(target: Target, api: Api, stack: ExitStack, name: str) -> Path:
@@ -113,18 +113,18 @@ def _report(text: str) -> None:
 
 def of_one_build(phases: Iterable[PhaseEvent]) -> Mapping[str, PhaseEvent]:
     """The phases of the last bootstrap from nothing, by unit: the build with the most units."""
-    found: dict[str, dict[str, PhaseEvent]] = {}
-    for each in phases:
-        found.setdefault(each.build, {})[each.unit] = each
-    return max(found.values(), key=len)
+    by_build: dict[str, dict[str, PhaseEvent]] = {}
+    for phase in phases:
+        by_build.setdefault(phase.build, {})[phase.unit] = phase
+    return max(by_build.values(), key=len)
 
 
 def critical(
     phases: Mapping[str, PhaseEvent], needs: Mapping[str, Sequence[str]], unit: str
 ) -> Iterator[str]:
     """The critical path to a unit, in order: of its dependencies, the one that was ready last."""
-    before = [name for name in needs.get(unit, ()) if name in phases]
-    if before:
-        last = max(before, key=lambda name: phases[name].started + phases[name].seconds)
+    dependencies = [name for name in needs.get(unit, ()) if name in phases]
+    if dependencies:
+        last = max(dependencies, key=lambda name: phases[name].started + phases[name].seconds)
         yield from critical(phases, needs, last)
     yield unit

@@ -22,23 +22,25 @@ from clusterspec.resources.run import Run
 from clusterspec.steps.vocabulary.monitoring import Monitoring
 
 BURST = 10_000
-_SOON = Timeouts(within=120.0, every=0.25)
+_TIMEOUTS = Timeouts(within=120.0, every=0.25)
 
 
-def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Time an alert for a failing pod, a log line from every node, and a burst of log lines."""
-    if given.inventory is None:
+    if args.inventory is None:
         raise OSError("--inventory is missing")
-    target = provider_for(load(given.inventory), Options()).attach()
+    target = provider_for(load(args.inventory), Options()).attach()
     inventory, api = Planned.of(target.inventory), Api(target.kubeconfig, target.vantages["workstation"])
     monitoring = Monitoring(api, inventory, lambda name: paths.PACKAGE / name)
     image = image_of(api, inventory.probe.namespace, inventory.probe.daemonset)
     namespaces = Namespaces(api, Run(secrets.token_hex(3)), paths.PACKAGE / "steps/manifests")
-    for _ in range(given.runs):
+    for _ in range(args.runs):
         try:
-            fired, resolved = _alert(monitoring, namespaces.make(), image)
-            slowest, _ = _lines(monitoring, namespaces.make(), image, list(monitoring.nodes), 1)
-            last, lost = _lines(monitoring, namespaces.make(), image, [inventory.workers[0].name], BURST)
+            fired, resolved = _time_alert(monitoring, namespaces.make(), image)
+            slowest, _ = _time_log_delivery(monitoring, namespaces.make(), image, list(monitoring.nodes), 1)
+            last, lost = _time_log_delivery(
+                monitoring, namespaces.make(), image, [inventory.workers[0].name], BURST
+            )
         finally:
             namespaces.remove()
         yield {
@@ -50,50 +52,55 @@ def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
         }
 
 
-def _until(look: Callable[[], Iterable[Finding]]) -> float:
+def _wait_until_clear(poll: Callable[[], Iterable[Finding]]) -> float:
     """Poll until there are no findings, and return the Unix time."""
-    eventually(lambda: servers.findings(look), lambda found: not found, expected="no finding", timeouts=_SOON)
+    eventually(
+        lambda: servers.findings(poll),
+        lambda findings: not findings,
+        expected="no finding",
+        timeouts=_TIMEOUTS,
+    )
     return time.time()
 
 
-def _alert(monitoring: Monitoring, scratch: Scratch, image: str) -> tuple[float, float]:
+def _time_alert(monitoring: Monitoring, scratch: Scratch, image: str) -> tuple[float, float]:
     table, api = monitoring.inventory.alerts, monitoring.api
     inbox = deliveries.inbox(api.vantage, str(table.inbox))
     labels, receiver = {"namespace": scratch.namespace}, str(table.test_receiver)
     alert = deliveries.Followed(
         monitoring.metrics, monitoring.alerts.servers, table.failing_pod, labels, receiver, inbox
     )
-    _until(lambda: alert.misrouted({}))
+    _wait_until_clear(lambda: alert.misrouted({}))
     scratch.apply("failing.yaml", name="failing", image=image)
     eventually(
         lambda: kubernetes.pods(api, scratch.namespace),
         lambda pods: any(pod.phase == "Running" for pod in pods),
         expected="the pod has started",
-        timeouts=_SOON,
+        timeouts=_TIMEOUTS,
     )
-    started, fired = time.time(), _until(lambda: alert.undelivered("firing"))
+    started, fired = time.time(), _wait_until_clear(lambda: alert.undelivered("firing"))
     scratch.delete("pod", "failing")
-    return fired - started, _until(lambda: alert.undelivered("resolved")) - fired
+    return fired - started, _wait_until_clear(lambda: alert.undelivered("resolved")) - fired
 
 
-def _lines(
+def _time_log_delivery(
     monitoring: Monitoring, scratch: Scratch, image: str, nodes: list[str], count: int
 ) -> tuple[float, int]:
     """Return the longest ingestion delay in seconds, and the number of lost lines."""
     table, pods = monitoring.inventory.logs, {node: f"printer-{node}" for node in nodes}
     labels = Labels(table.namespace_label, table.pod_label, table.node_label)
     pipeline = Pipeline(monitoring.api, logs.store(table.kind, monitoring.logs()), labels)
-    printed, waited = Printed(scratch.namespace, pods, time.time(), {}), dict[tuple[str, str], float]()
+    printed, delays = Printed(scratch.namespace, pods, time.time(), {}), dict[tuple[str, str], float]()
     scratch.apply("printers.yaml", pods=pods, image=image, command=shipping.prints_numbered(count))
 
     def missing() -> int:
-        found, now = pipeline.lines(printed, time.time()), time.time()
-        for line in found:
-            waited.setdefault((line.labels[labels.pod], line.text), now - line.at / 1e9)
-        return len(nodes) * count - len(waited)
+        stored_lines, now = pipeline.lines(printed, time.time()), time.time()
+        for line in stored_lines:
+            delays.setdefault((line.labels[labels.pod], line.text), now - line.at / 1e9)
+        return len(nodes) * count - len(delays)
 
-    end = printed.since + _SOON.within - 10
+    end = printed.since + _TIMEOUTS.within - 10
     lost = eventually(
-        missing, lambda left: not left or time.time() > end, expected="all lines", timeouts=_SOON
+        missing, lambda left: not left or time.time() > end, expected="all lines", timeouts=_TIMEOUTS
     )
-    return max(waited.values(), default=_SOON.within), lost
+    return max(delays.values(), default=_TIMEOUTS.within), lost

@@ -26,13 +26,13 @@ def measure(target: Target) -> float:
     answers: list[tuple[float, float, bool]] = []
 
     def probe_api() -> None:
-        begun = SYSTEM.now()
+        start_time = SYSTEM.now()
         try:
             reply = api.request("GET", "/readyz", what="the API at its VIP")
             answered = not isinstance(reply, NetworkFailure) and reply.status == _OK
         except CannotObserve:
             answered = False
-        answers.append((begun, SYSTEM.now(), answered))
+        answers.append((start_time, SYSTEM.now(), answered))
 
     holder = hosts.vip_holder(target)
     try:
@@ -46,8 +46,10 @@ def measure(target: Target) -> float:
                 SYSTEM.sleep(EVERY)
     finally:
         target.power.on(holder)
-    well = Timeouts(within=240.0, every=1.0, hold=3.0)
-    eventually(lambda: HEALTHY.observe(target), HEALTHY.until, expected=HEALTHY.expected, timeouts=well)
+    recovery_timeout = Timeouts(within=240.0, every=1.0, hold=3.0)
+    eventually(
+        lambda: HEALTHY.observe(target), HEALTHY.until, expected=HEALTHY.expected, timeouts=recovery_timeout
+    )
     return outage(answers)
 
 
@@ -56,11 +58,11 @@ def outage(answers: list[tuple[float, float, bool]]) -> float:
 
     answers: (start, end, whether the API answered) of each request.
     """
-    failures = sorted(begun for begun, _, answered in answers if not answered)
+    failures = sorted(start_time for start_time, _, answered in answers if not answered)
     if not failures:
         return 0.0
-    before = [ended for begun, ended, answered in answers if answered and begun < failures[0]]
-    after = [ended for begun, ended, answered in answers if answered and begun > failures[-1]]
+    before = [end_time for start_time, end_time, answered in answers if answered and start_time < failures[0]]
+    after = [end_time for start_time, end_time, answered in answers if answered and start_time > failures[-1]]
     if not before or not after:
         raise OSError("the API did not answer before or after the outage")
     return min(after) - max(before)

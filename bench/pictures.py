@@ -28,7 +28,7 @@ from clusterspec.cli.output import Status
 from clusterspec.provisioning.lab.artifacts import tools
 
 _DOCS = paths.ROOT / "docs"
-_WORDS = ("check", "--snapshot", "example")
+_CHECK_ARGS = ("check", "--snapshot", "example")
 _COLUMNS = 120
 _COLOURS = [
     (0, 0, 0),
@@ -46,27 +46,27 @@ _TERMINAL = """<meta charset="utf-8"><style>{stylesheet}</style>
 background: {background}; font: 13px/1.35 'DejaVu Sans Mono', monospace">{code}</pre>"""
 
 
-def _printed(folder: Path) -> str:
+def _capture_check_output(folder: Path) -> str:
     """Return what the check prints on a terminal."""
     environment = {**os.environ, "COLUMNS": str(_COLUMNS), "TERM": "xterm", "TZ": "UTC", "NO_COLOR": ""}
-    terminal, its_end = pty.openpty()
-    command = [*suites.python(), "-m", "clusterspec", *_WORDS]
-    with subprocess.Popen(command, cwd=folder, env=environment, stdout=its_end) as check:
-        os.close(its_end)
-        printed = b""
+    terminal, child_terminal = pty.openpty()
+    command = [*suites.python(), "-m", "clusterspec", *_CHECK_ARGS]
+    with subprocess.Popen(command, cwd=folder, env=environment, stdout=child_terminal) as check:
+        os.close(child_terminal)
+        output = b""
         with contextlib.suppress(OSError):  # how Linux says that the other end is closed
-            while more := os.read(terminal, 4096):
-                printed += more
+            while chunk := os.read(terminal, 4096):
+                output += chunk
     os.close(terminal)
     if check.returncode != Status.RED:
         sys.exit(f"error: the example is not red: status {check.returncode}")
-    return printed.decode().replace("\r\n", "\n")
+    return output.decode().replace("\r\n", "\n")
 
 
-def _of_terminal(browser: Browser, printed: str, name: str) -> None:
+def _screenshot_terminal(browser: Browser, output: str, name: str) -> None:
     console = Console(record=True, file=io.StringIO(), width=_COLUMNS)
     console.print(
-        Text.from_ansi(f"$ clusterspec {' '.join(_WORDS)}\n{printed}".rstrip()), end="", soft_wrap=True
+        Text.from_ansi(f"$ clusterspec {' '.join(_CHECK_ARGS)}\n{output}".rstrip()), end="", soft_wrap=True
     )
     with browser.new_context(device_scale_factor=2) as context:
         window = context.new_page()
@@ -74,7 +74,7 @@ def _of_terminal(browser: Browser, printed: str, name: str) -> None:
         window.locator("pre").screenshot(path=_DOCS / name, omit_background=True)
 
 
-def _of_page(browser: Browser, page: Path, name: str) -> None:
+def _screenshot_page(browser: Browser, page: Path, name: str) -> None:
     with browser.new_context(viewport={"width": 1300, "height": 900}, timezone_id="UTC") as context:
         window = context.new_page()
         window.goto(page.absolute().as_uri())
@@ -97,13 +97,13 @@ def main() -> None:
         sys.exit(f"error: {run} has no green run on the lab\n  to do: make bootstrap")
     tools.use()
     with tempfile.TemporaryDirectory() as folder, sync_playwright() as playwright:
-        printed = _printed(Path(folder))
+        output = _capture_check_output(Path(folder))
         program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         offline = ["--no-sandbox", "--host-resolver-rules=MAP * ~NOTFOUND"]
         with playwright.chromium.launch(executable_path=program, args=offline) as browser:
-            _of_terminal(browser, printed, "check.png")
-            _of_page(browser, Path(folder, "reports/out/example/index.html"), "check-page.png")
-            _of_page(browser, run / "index.html", "report.png")
+            _screenshot_terminal(browser, output, "check.png")
+            _screenshot_page(browser, Path(folder, "reports/out/example/index.html"), "check-page.png")
+            _screenshot_page(browser, run / "index.html", "report.png")
 
 
 if __name__ == "__main__":

@@ -40,17 +40,17 @@ _DECIDED = re.compile(r"the page has the bootstrap and smoke decided, at (\S+)")
 
 def measure(checkout: Path, part: str) -> dict[str, float]:
     """Return the seconds of one part. Raises CalledProcessError: a failed run has no time worth comparing."""
-    prepares, timed = PARTS[part]
+    setup_target, timed_target = PARTS[part]
     with tempfile.TemporaryDirectory() as empty:
         environment = os.environ | ({"CLUSTERSPEC_CACHE": empty} if part == "cold" else {})
-        _make(checkout, prepares, environment)
-        begun = time.time()
-        _make(checkout, timed, environment)
-        ended = time.time()
+        _make(checkout, setup_target, environment)
+        start_time = time.time()
+        _make(checkout, timed_target, environment)
+        end_time = time.time()
     if part != "run":
-        return {part: ended - begun}
+        return {part: end_time - start_time}
     # Without a live report, the first page appears when the run ends.
-    return {part: ended - begun, PAGE: (decided(checkout) or ended) - begun}
+    return {part: end_time - start_time, PAGE: (decided(checkout) or end_time) - start_time}
 
 
 def measure_pair(other: Path, part: str) -> tuple[dict[str, float], dict[str, float]]:
@@ -83,8 +83,8 @@ def _make(checkout: Path, target: str, environment: Mapping[str, str]) -> float:
 def decided(checkout: Path) -> float | None:
     """Return the Unix time at which the newest run's report first showed bootstrap and smoke results."""
     details = store.folders(paths.runs(checkout))[0] / DETAILS
-    found = _DECIDED.search(details.read_text(encoding="utf-8"))
-    return datetime.fromisoformat(found[1]).timestamp() if found else None
+    match = _DECIDED.search(details.read_text(encoding="utf-8"))
+    return datetime.fromisoformat(match[1]).timestamp() if match else None
 
 
 def table(pairs: Sequence[tuple[Mapping[str, float], Mapping[str, float]]]) -> Iterator[str]:
@@ -93,7 +93,7 @@ def table(pairs: Sequence[tuple[Mapping[str, float], Mapping[str, float]]]) -> I
     for name in dict.fromkeys(name for own, _ in pairs for name in own):
         both = [(own[name], other[name]) for own, other in pairs if name in own]
         own, other = map(statistics.median, zip(*both, strict=True))
-        yield f"{name:<32}{own:10.0f}{other:10.0f}{statistics.median(one / two for one, two in both):8.2f}"
+        yield f"{name:<32}{own:10.0f}{other:10.0f}{statistics.median(own_seconds / other_seconds for own_seconds, other_seconds in both):8.2f}"
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -102,11 +102,11 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("other", type=Path, help="the checkout to compare with")
     parser.add_argument("parts", nargs="+", choices=[*PARTS, *COMPARISONS])
     parser.add_argument("--runs", type=int, default=1, help="pairs of measurements (1)")
-    given = parser.parse_args(arguments)
-    if not (given.other / "Makefile").is_file():
-        parser.error(f"{given.other} is no checkout")
+    args = parser.parse_args(arguments)
+    if not (args.other / "Makefile").is_file():
+        parser.error(f"{args.other} is no checkout")
     try:
-        pairs = [measure_pair(given.other, part) for part in given.parts for _ in range(given.runs)]
+        pairs = [measure_pair(args.other, part) for part in args.parts for _ in range(args.runs)]
     except subprocess.CalledProcessError as error:
         sys.stderr.write(f"error: {' '.join(error.cmd)} has failed\n")
         return 1

@@ -31,31 +31,31 @@ HERE = LocalVantage("this machine")
 LOOPBACK = "127.0.0.1"
 
 
-def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Transfer the zone alternately with dnspython and with the suite's probe."""
-    with _served() as port:
-        expected = _fetched(port)
-        for _ in range(given.runs):
-            bare = _timed(lambda: _bare(port))
-            ours = _timed(lambda: str(zone.compare(expected, _fetched(port))))
+    with _serve_zone() as port:
+        expected = _transfer_with_probe(port)
+        for _ in range(args.runs):
+            baseline_seconds = _time_call(lambda: _transfer_with_dnspython(port))
+            probe_seconds = _time_call(lambda: str(zone.compare(expected, _transfer_with_probe(port))))
             yield {
-                "dnspython alone, s": bare,
-                "transfer and comparison, s": ours,
-                "the second as a multiple of the first (aim: at most 1.5)": ours / bare,
+                "dnspython alone, s": baseline_seconds,
+                "transfer and comparison, s": probe_seconds,
+                "the second as a multiple of the first (aim: at most 1.5)": probe_seconds / baseline_seconds,
             }
 
 
-def _timed(call: Callable[[], object]) -> float:
-    begun = time.perf_counter()
+def _time_call(call: Callable[[], object]) -> float:
+    start_time = time.perf_counter()
     call()
-    return time.perf_counter() - begun
+    return time.perf_counter() - start_time
 
 
-def _bare(port: int) -> dns.zone.Zone:
+def _transfer_with_dnspython(port: int) -> dns.zone.Zone:
     return dns.zone.from_xfr(dns.query.xfr(LOOPBACK, ZONE, port=port, relativize=False), relativize=False)
 
 
-def _fetched(port: int) -> frozenset[transfer.Record]:
+def _transfer_with_probe(port: int) -> frozenset[transfer.Record]:
     copy = transfer.fetch(HERE, LOOPBACK, ZONE, port=port)
     if not isinstance(copy, Transferred) or len(copy.records) < RECORDS:
         raise OSError(f"the zone transfer is not complete: {copy}")
@@ -63,24 +63,24 @@ def _fetched(port: int) -> frozenset[transfer.Record]:
 
 
 @contextmanager
-def _served() -> Generator[int]:
+def _serve_zone() -> Generator[int]:
     """Serve the zone on a free port of the loopback."""
     with tempfile.TemporaryDirectory() as folder:
         with socket.socket() as free:
             free.bind((LOOPBACK, 0))
             port = int(free.getsockname()[1])
-        place = Path(folder)
+        directory = Path(folder)
         hosts = "".join(f"host{number} IN A 192.0.2.{number % 250 + 1}\n" for number in range(RECORDS))
         soa = f"$TTL 300\n@ IN SOA ns.{ZONE} hostmaster.{ZONE} 1 3600 600 86400 300\n@ IN NS ns.{ZONE}\n"
-        (place / "zone").write_text(f"{soa}ns IN A 192.0.2.1\n{hosts}")
-        (place / "named.conf").write_text(
-            f'zone "{ZONE.rstrip(".")}" {{ type master; file "{place}/zone"; }};\n'
+        (directory / "zone").write_text(f"{soa}ns IN A 192.0.2.1\n{hosts}")
+        (directory / "named.conf").write_text(
+            f'zone "{ZONE.rstrip(".")}" {{ type master; file "{directory}/zone"; }};\n'
         )
         settings = {
             "launch": "bind",
-            "bind-config": place / "named.conf",
-            "config-dir": place,
-            "socket-dir": place,
+            "bind-config": directory / "named.conf",
+            "config-dir": directory,
+            "socket-dir": directory,
             "local-address": LOOPBACK,
             "local-port": port,
             "allow-axfr-ips": "127.0.0.0/8",

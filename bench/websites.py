@@ -33,11 +33,11 @@ _PORT = 9115
 _OK = 200
 
 
-def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Check all hosts alternately with the suite's probes and with the exporter."""
-    if given.inventory is None:
+    if args.inventory is None:
         raise OSError("--inventory is missing")
-    target = provider_for(load(given.inventory), Options()).attach()
+    target = provider_for(load(args.inventory), Options()).attach()
     internet, inventory = target.vantages["internet"], target.inventory
     roots, resolver = inventory.public_roots, str(inventory.node.resolvers[0])
 
@@ -52,10 +52,10 @@ def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
         return isinstance(page, Response) and b"probe_success 1" in page.body
 
     hosts = [f"h{number:04}.{inventory.cluster.domain}" for number in range(NAMES)]
-    with _published(target, hosts), _exporter(target) as pid:
-        for _ in range(given.runs):
-            wall, cpu = _timed(ours, hosts, _own_cpu)
-            their_wall, their_cpu = _timed(theirs, hosts, lambda: _cpu(pid))
+    with _publish_hosts(target, hosts), _run_exporter(target) as pid:
+        for _ in range(args.runs):
+            wall, cpu = _time_checks(ours, hosts, _own_cpu)
+            their_wall, their_cpu = _time_checks(theirs, hosts, lambda: _read_cpu_seconds(pid))
             yield {
                 f"{NAMES:,} websites, s": wall,
                 "the same, CPU seconds": cpu,
@@ -66,23 +66,23 @@ def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
             }
 
 
-def _timed(
+def _time_checks(
     check: Callable[[str], bool], hosts: Sequence[str], cpu: Callable[[], float]
 ) -> tuple[float, float]:
-    before, begun = cpu(), time.perf_counter()
+    before, start_time = cpu(), time.perf_counter()
     with ThreadPoolExecutor(WORKERS) as pool:
         failed = [host for host, passed in zip(hosts, pool.map(check, hosts), strict=True) if not passed]
     if failed:
         raise OSError(f"{len(failed)} of {len(hosts)} websites failed, the first one: {failed[0]}")
-    return time.perf_counter() - begun, cpu() - before
+    return time.perf_counter() - start_time, cpu() - before
 
 
 def _own_cpu() -> float:
-    used = resource.getrusage(resource.RUSAGE_SELF)
-    return used.ru_utime + used.ru_stime
+    usage = resource.getrusage(resource.RUSAGE_SELF)
+    return usage.ru_utime + usage.ru_stime
 
 
-def _cpu(pid: int) -> float:
+def _read_cpu_seconds(pid: int) -> float:
     fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
@@ -91,7 +91,7 @@ def _is_ok(page: object) -> bool:
     return isinstance(page, Response) and page.status == _OK
 
 
-def _await(url: str, target: Target, within: float) -> None:
+def _wait_for_url(url: str, target: Target, within: float) -> None:
     internet, roots = target.vantages["internet"], target.inventory.public_roots
     eventually(
         lambda: http.get(internet, url, verify=roots, timeout=5.0),
@@ -102,11 +102,11 @@ def _await(url: str, target: Target, within: float) -> None:
 
 
 @contextmanager
-def _published(target: Target, hosts: Sequence[str]) -> Generator[None]:
+def _publish_hosts(target: Target, hosts: Sequence[str]) -> Generator[None]:
     """Publish the names by Ingresses with the existing wildcard certificate."""
     api = Api(target.kubeconfig, target.vantages["workstation"])
     namespace = target.inventory.services["test-app"].namespace
-    site = next(each for each in ingresses.ingresses(api) if each.namespace == namespace)
+    site = next(ingress for ingress in ingresses.ingresses(api) if ingress.namespace == namespace)
     path = f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses"
     backend = (api.get("the test site", f"{path}/{site.name}") or {})["spec"]["rules"][0]["http"]
     parts = {f"bench-{start}": hosts[start : start + PER_INGRESS] for start in range(0, NAMES, PER_INGRESS)}
@@ -119,7 +119,7 @@ def _published(target: Target, hosts: Sequence[str]) -> Generator[None]:
             kind = {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": {"name": name}}
             api.request("POST", path, what=name, body={**kind, "spec": spec}, kind="application/json")
         for host in (hosts[0], hosts[-1]):
-            _await(f"https://{host}/", target, 240.0)
+            _wait_for_url(f"https://{host}/", target, 240.0)
         yield
     finally:
         for name in parts:
@@ -127,7 +127,7 @@ def _published(target: Target, hosts: Sequence[str]) -> Generator[None]:
 
 
 @contextmanager
-def _exporter(target: Target) -> Generator[int]:
+def _run_exporter(target: Target) -> Generator[int]:
     """Run the exporter at the vantage point internet, with its resolver; yields the process id."""
     inventory = target.inventory
     settings = {"preferred_ip_protocol": "ip4", "valid_status_codes": [_OK], "fail_if_not_ssl": True}
@@ -145,7 +145,7 @@ def _exporter(target: Target) -> Generator[int]:
         network = f"--net=/run/netns/{inventory.vantages['internet'].namespace}"
         exporter = subprocess.Popen(["nsenter", network, "unshare", "--mount", "sh", "-c", script])
         try:
-            _await(f"http://127.0.0.1:{_PORT}/-/healthy", target, 30.0)
+            _wait_for_url(f"http://127.0.0.1:{_PORT}/-/healthy", target, 30.0)
             yield exporter.pid
         finally:
             exporter.kill()

@@ -42,9 +42,15 @@ def _arguments() -> argparse.Namespace:
         "--scenario", action="append", default=[], help="also run this id, feature or category (repeatable)"
     )
     parser.add_argument("--round", choices=("isolated", "shared"), help="only this round")
-    parser.add_argument("--before", metavar="COMMAND", help="command to run before the applications are built")
-    parser.add_argument("--during", metavar="COMMAND", help="command to run while the incidents are in the lab")
-    parser.add_argument("--patience", type=int, default=300, metavar="SECONDS", help="timeout per wait (default: 300)")
+    parser.add_argument(
+        "--before", metavar="COMMAND", help="command to run before the applications are built"
+    )
+    parser.add_argument(
+        "--during", metavar="COMMAND", help="command to run while the incidents are in the lab"
+    )
+    parser.add_argument(
+        "--patience", type=int, default=300, metavar="SECONDS", help="timeout per wait (default: 300)"
+    )
     parser.add_argument("-n", type=int, default=2, dest="workers", help="processes for scenarios (2)")
     parser.add_argument(
         "--run-dir", type=Path, default=paths.ROOT / "reports/out/blind", help="for runs and scores.json"
@@ -53,117 +59,121 @@ def _arguments() -> argparse.Namespace:
     return parser.parse_args()
 
 
-def _commands(lab: RunningLab, given: argparse.Namespace) -> Mapping[str, Sequence[str]]:
+def _build_commands(lab: RunningLab, args: argparse.Namespace) -> Mapping[str, Sequence[str]]:
     """Return the commands to score, by name. `check` has no inventory, so it runs on the lab workstation."""
     program = (sys.executable, "-m", "clusterspec")
-    parallel = ("-n", str(given.workers)) if given.workers > 1 else ()
+    parallel = ("-n", str(args.workers)) if args.workers > 1 else ()
     run = (*program, "run", f"--inventory={lab.inventory}", "--without-refresh", *parallel)
-    known = {
+    commands = {
         "check": (*lab.workstation, *program, "check", f"--kubeconfig={lab.kubeconfig}"),
         "readonly": (*run, "--profile=readonly"),
     }
-    chosen = {name: known[name] for name in given.suite or known if name in known}
-    return {**chosen, "scenarios": (*run, *given.scenario)} if given.scenario else chosen
+    selected = {name: commands[name] for name in args.suite or commands if name in commands}
+    return {**selected, "scenarios": (*run, *args.scenario)} if args.scenario else selected
 
 
-def _results(command: Sequence[str], folder: Path, log: Path) -> scoring.Document:
-    began = time.time()
+def _run_suite(command: Sequence[str], folder: Path, log: Path) -> scoring.Document:
+    start_time = time.time()
     with log.open("wb") as output:
         subprocess.run(
             [*command, f"--run-dir={folder}"], cwd=paths.ROOT, stdout=output, stderr=output, check=False
         )
     for file in folder.rglob("results.json"):
-        if file.stat().st_mtime >= began:
+        if file.stat().st_mtime >= start_time:
             return json.loads(file.read_text(encoding="utf-8"))
     raise Problem("the suite has left no results", f"read {log}")
 
 
-def _own(command: str | None, lab: RunningLab) -> None:
+def _run_hook(command: str | None, lab: RunningLab) -> None:
     if command:
         environment = {**os.environ, "KUBECONFIG": str(lab.kubeconfig)}
         if status := subprocess.run(["bash", "-c", command], env=environment, check=False).returncode:
-            _say(f"{command}: exit status {status}")
+            _log(f"{command}: exit status {status}")
 
 
-def _say(text: str) -> None:
+def _log(text: str) -> None:
     print(f"{time.strftime('%H:%M:%S')} {text}", flush=True)
 
 
-def _round(
-    name: str, chosen: Sequence[Incident], lab: RunningLab, given: argparse.Namespace
+def _run_round(
+    name: str, selected: Sequence[Incident], lab: RunningLab, args: argparse.Namespace
 ) -> tuple[list[scoring.Score], dict[str, str]]:
     """Return the scores of one round, and its errors by name."""
-    planted = [each.named(incidents.random_name(), lab.domain) for each in (*chosen, incidents.BYSTANDER)]
-    _say(f"{name}: injecting " + ", ".join(f"{each.name} as {each.app}" for each in planted))
-    errors = lab.inject(planted)
-    _say(f"{name}: {len(planted) - len(errors)} of {len(planted)} have taken effect")
+    injected = [
+        member.named(incidents.random_name(), lab.domain) for member in (*selected, incidents.BYSTANDER)
+    ]
+    _log(f"{name}: injecting " + ", ".join(f"{member.name} as {member.app}" for member in injected))
+    errors = lab.inject(injected)
+    _log(f"{name}: {len(injected) - len(errors)} of {len(injected)} have taken effect")
     for incident, error in errors.items():
         print(f"ERROR {incident}: {error}", flush=True)
-    _own(given.during, lab)
+    _run_hook(args.during, lab)
     results: list[scoring.Document] = []
-    for suite, command in _commands(lab, given).items():
+    for suite, command in _build_commands(lab, args).items():
         try:
-            results.append(_results(command, given.run_dir / suite, given.run_dir / f"{name}-{suite}.log"))
+            results.append(_run_suite(command, args.run_dir / suite, args.run_dir / f"{name}-{suite}.log"))
         except Problem as problem:
             errors[f"{name} {suite}"] = str(problem)
             print(f"ERROR {suite}: {problem}", flush=True)
-        _say(f"{name}: {suite} has ended")
+        _log(f"{name}: {suite} has ended")
     if not results:
         return [], errors
-    scores = [scoring.score(each, planted, results) for each in planted[:-1] if each.name not in errors]
-    for one in scores:
-        incident = one.incident
+    scores = [
+        scoring.score(member, injected, results) for member in injected[:-1] if member.name not in errors
+    ]
+    for score in scores:
+        incident = score.incident
         print(
-            f"{'red' if one.red else 'NOT RED':<8}{one.cause:<6}{incident.name} ({incident.app}, {incident.harm})"
+            f"{'red' if score.red else 'NOT RED':<8}{score.cause:<6}{incident.name} ({incident.app}, {incident.harm})"
         )
-        if one.cause != "right":
+        if score.cause != "right":
             print(f"    expected {' or '.join(incident.objects)} with {' and '.join(incident.reason)}")
-        for line in one.said or [f"red without a cause: {each}" for each in one.red]:
+        for line in score.said or [f"red without a cause: {scenario_id}" for scenario_id in score.red]:
             print(f"    {line[:300]}")
-    for line in scoring.strays(planted, results):
+    for line in scoring.strays(injected, results):
         print(f"unrelated to any incident: {line[:300]}")
     return scores, errors
 
 
-def _sum(scores: Sequence[scoring.Score]) -> str:
-    counts = Counter(each.cause for each in scores)
-    figures = {"red": sum(bool(each.red) for each in scores)}
+def _format_summary(scores: Sequence[scoring.Score]) -> str:
+    counts = Counter(score.cause for score in scores)
+    figures = {"red": sum(bool(score.red) for score in scores)}
     figures |= {cause: counts[cause] for cause in ("right", "wrong", "none")}
     shares = ", ".join(f"{count} {name} ({count / len(scores):.0%})" for name, count in figures.items())
     return f"{len(scores)} incidents (model-labelled): {shares}"
 
 
-def _measure(given: argparse.Namespace) -> int:
-    folder = {**incidents.HALVES, "collection": incidents.COLLECTION}.get(given.half, Path(given.half))
-    chosen = incidents.load(folder, given.incident)
+def _measure(args: argparse.Namespace) -> int:
+    folder = {**incidents.HALVES, "collection": incidents.COLLECTION}.get(args.half, Path(args.half))
+    selected = incidents.load(folder, args.incident)
     rounds = {
-        "isolated": [each for each in chosen if not each.shared],
-        "shared": [each for each in chosen if each.shared],
+        "isolated": [incident for incident in selected if not incident.shared],
+        "shared": [incident for incident in selected if incident.shared],
     }
-    lab = RunningLab(given.patience)
-    given.run_dir = given.run_dir.resolve()
-    given.run_dir.mkdir(parents=True, exist_ok=True)
+    lab = RunningLab(args.patience)
+    args.run_dir = args.run_dir.resolve()
+    args.run_dir.mkdir(parents=True, exist_ok=True)
     scores: list[scoring.Score] = []
     errors: dict[str, str] = {}
     with lab.alone():
         lab.remove()
-        if given.remove:
+        if args.remove:
             return 0
-        _own(given.before, lab)
+        _run_hook(args.before, lab)
         for name, members in rounds.items():
-            if not members or given.round not in {None, name}:
+            if not members or args.round not in {None, name}:
                 continue
             try:
-                scored, failed = _round(name, members, lab, given)
+                scored, failed = _run_round(name, members, lab, args)
                 scores += scored
                 errors |= failed
-                saved = {"scores": [asdict(each) for each in scores], "errors": errors}
-                (given.run_dir / "scores.json").write_text(json.dumps(saved, indent=1), encoding="utf-8")
+                saved = {"scores": [asdict(score) for score in scores], "errors": errors}
+                (args.run_dir / "scores.json").write_text(json.dumps(saved, indent=1), encoding="utf-8")
             finally:
                 lab.remove()
-                _say(f"{name}: removed")
+                _log(f"{name}: removed")
     if scores:
-        print(_sum(scores))
+        print(_format_summary(scores))
     if errors:
         print(f"errors of the harness, not counted: {', '.join(errors)}")
     return 1 if errors else 0
@@ -171,10 +181,10 @@ def _measure(given: argparse.Namespace) -> int:
 
 def main() -> int:
     """Run the benchmark. Return 1 if the results are incomplete."""
-    given = _arguments()
+    args = _arguments()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        return _measure(given)
+        return _measure(args)
     except (Problem, InventoryErrors, Failed, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1

@@ -81,9 +81,15 @@ class Incident:
         def filled(text: str) -> str:
             return Template(text).safe_substitute(APP=app, HOST=f"{app}.{domain}")
 
-        objects = [one for each in self.objects for one in (_WORKLOAD if each == "workload" else (each,))]
-        whole = [each if each.count("/") > 1 else each.replace("/", "/$APP/") for each in objects]
-        return replace(self, app=app, objects=[*map(filled, whole)], reason=[*map(filled, self.reason)])
+        objects = [
+            expanded
+            for pattern in self.objects
+            for expanded in (_WORKLOAD if pattern == "workload" else (pattern,))
+        ]
+        qualified = [
+            pattern if pattern.count("/") > 1 else pattern.replace("/", "/$APP/") for pattern in objects
+        ]
+        return replace(self, app=app, objects=[*map(filled, qualified)], reason=[*map(filled, self.reason)])
 
 
 BYSTANDER = Incident(
@@ -100,13 +106,15 @@ BYSTANDER = Incident(
 
 def load(folder: Path, only: Sequence[str] = ()) -> list[Incident]:
     """Read the incidents of a folder or of a set, or those with these names or numbers."""
-    files = _files(folder)
+    files = _find_files(folder)
     if not files:
         raise Problem(f"{folder} has no incident", "name a folder with files NAME.yaml")
     names = {alias: name for name, file in files.items() for alias in _aliases(file)}
     if unknown := [name for name in only if name not in names]:
         raise Problem(f"no incident is named {', '.join(unknown)}", f"choose from {', '.join(files)}")
-    return [_read(name, files[name]) for name in dict.fromkeys([names[alias] for alias in only] or files)]
+    return [
+        _read_incident(name, files[name]) for name in dict.fromkeys([names[alias] for alias in only] or files)
+    ]
 
 
 @cache
@@ -120,10 +128,12 @@ def of_set(name: str) -> list[Incident]:
     return load(COLLECTION, [f"{number:03}" for number in SETS[name]])
 
 
-def _files(folder: Path) -> dict[str, Path]:
+def _find_files(folder: Path) -> dict[str, Path]:
     """Return the files by the name of their incident, which within a set has no number."""
     if folder.name in SETS and folder.resolve() == HALVES[folder.name].resolve():
-        numbered = (file for file in _files(COLLECTION).values() if int(file.stem[:3]) in SETS[folder.name])
+        numbered = (
+            file for file in _find_files(COLLECTION).values() if int(file.stem[:3]) in SETS[folder.name]
+        )
         return {file.stem[4:]: file for file in numbered}
     return {file.stem: file for file in sorted(folder.glob("*.yaml"))}
 
@@ -133,7 +143,7 @@ def _aliases(file: Path) -> tuple[str, ...]:
     return (file.stem, number, name) if file.parent == COLLECTION else (file.stem,)
 
 
-def _read(name: str, file: Path) -> Incident:
+def _read_incident(name: str, file: Path) -> Incident:
     try:
         # The parser in C reads the collection ten times as fast.
         return Incident(name=name, **yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader))

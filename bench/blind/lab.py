@@ -43,8 +43,8 @@ class RunningLab:
         self.workstation = ("nsenter", f"--net=/run/netns/{network.namespace(name, 'workstation')}")
         self._journal = self.folder / "blind"
         self._patience = patience
-        described = inventory.load(self.inventory)
-        self.domain = str(described.cluster.domain)
+        lab_inventory = inventory.load(self.inventory)
+        self.domain = str(lab_inventory.cluster.domain)
         programs = json.loads((self.folder / "artifacts.json").read_text(encoding="utf-8"))["bin"]
         self._environment = {
             **os.environ,
@@ -52,8 +52,8 @@ class RunningLab:
             "KUBECTL": f"{programs}/kubectl",
             "LAB": str(self.folder),
             "DOMAIN": self.domain,
-            "INGRESS": str(described.vips.ingress),
-            "RESOLVER": str(described.node.resolvers[0]),
+            "INGRESS": str(lab_inventory.vips.ingress),
+            "RESOLVER": str(lab_inventory.node.resolvers[0]),
             "PATIENCE": str(patience),
             "no_proxy": "*",
         }
@@ -62,7 +62,7 @@ class RunningLab:
     def _run(self, app: str, script: str) -> str:
         environment = {**self._environment, "APP": app, "NAMESPACE": app, "HOST": f"{app}.{self.domain}"}
         with tempfile.TemporaryDirectory(prefix="clusterspec-blind-") as folder:
-            done = subprocess.run(
+            process = subprocess.run(
                 [*self.workstation, "bash", "-ec", f'. "$0"\n{script}', _STEPS],
                 cwd=folder,
                 env=environment,
@@ -71,9 +71,9 @@ class RunningLab:
                 text=True,
                 check=False,
             )
-        if done.returncode:
-            raise Failed(done.stderr.strip()[-400:] or f"exit status {done.returncode}")
-        return done.stdout
+        if process.returncode:
+            raise Failed(process.stderr.strip()[-400:] or f"exit status {process.returncode}")
+        return process.stdout
 
     @contextmanager
     def alone(self) -> Iterator[None]:
@@ -83,7 +83,9 @@ class RunningLab:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
-                raise Problem("another run injects incidents into this lab", "wait for it to finish") from None
+                raise Problem(
+                    "another run injects incidents into this lab", "wait for it to finish"
+                ) from None
             yield
 
     def inject(self, incidents: Sequence[Incident]) -> dict[str, str]:
@@ -93,19 +95,21 @@ class RunningLab:
         """
         with ThreadPoolExecutor(len(incidents)) as pool:
             errors = dict(
-                zip((each.name for each in incidents), pool.map(self.build, incidents), strict=True)
+                zip((incident.name for incident in incidents), pool.map(self.build, incidents), strict=True)
             )
-            self._accept()
-            built = [each for each in incidents if not errors[each.name]]
-            errors.update(zip((each.name for each in built), pool.map(self.disturb, built), strict=True))
+            self._accept_baseline()
+            built = [incident for incident in incidents if not errors[incident.name]]
+            errors.update(
+                zip((incident.name for incident in built), pool.map(self.disturb, built), strict=True)
+            )
         return {name: error for name, error in errors.items() if error}
 
-    def _accept(self) -> None:
+    def _accept_baseline(self) -> None:
         files.keep(baseline.file_of(self.inventory))
         command = (sys.executable, "-m", "clusterspec", "drift", "--accept", f"--inventory={self.inventory}")
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
-        if done.returncode:
-            raise Failed((done.stdout + done.stderr).strip()[-400:])
+        process = subprocess.run(command, capture_output=True, text=True, check=False)
+        if process.returncode:
+            raise Failed((process.stdout + process.stderr).strip()[-400:])
 
     def build(self, incident: Incident) -> str:
         """Build the healthy application. Return why that has failed, or ""."""
@@ -128,12 +132,12 @@ class RunningLab:
         try:
             self._run(app, incident.inject)
             stage = "witness"
-            self._insist(app, incident.witness)
+            self._retry_script(app, incident.witness)
         except Failed as failed:
             return f"{stage}: {failed}"
         return ""
 
-    def _insist(self, app: str, script: str) -> None:
+    def _retry_script(self, app: str, script: str) -> None:
         """Repeat a script until it succeeds."""
         errors: list[str] = []
 
@@ -162,7 +166,7 @@ class RunningLab:
         if apps := " ".join(entry.stem for entry in entries):
             # Deleting thirty namespaces takes minutes on a busy lab, so use a fixed, long timeout.
             try:
-                self._insist("default", f"k delete namespace {apps} --ignore-not-found --timeout=600s")
+                self._retry_script("default", f"k delete namespace {apps} --ignore-not-found --timeout=600s")
             except Failed as failed:
                 raise Problem("a namespace of an incident is still in the lab", str(failed)) from None
         for entry in entries:
@@ -171,7 +175,7 @@ class RunningLab:
     def _revert(self, entry: Path) -> str:
         try:
             if revert := json.loads(entry.read_text(encoding="utf-8"))["revert"]:
-                self._insist(entry.stem, revert)
+                self._retry_script(entry.stem, revert)
         except Failed as failed:
             return f"{entry}: {failed}"
         return ""

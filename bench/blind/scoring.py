@@ -32,39 +32,41 @@ class Score:
 
 def score(incident: Incident, planted: Sequence[Incident], results: Sequence[Document]) -> Score:
     """Score one of the incidents that were planted together."""
-    others = [each for each in planted if each is not incident]
+    others = [other for other in planted if other is not incident]
     red: list[str] = []
     # The same cause may be confirmed in one scenario, and a suspect in another.
-    said: list[tuple[str, str]] = []
-    for scenario in (each for run in results for each in run["scenarios"] if each["verdict"] == "fail"):
+    graded_causes: list[tuple[str, str]] = []
+    for scenario in (entry for run in results for entry in run["scenarios"] if entry["verdict"] == "fail"):
         causes: Sequence[Document] = scenario.get("diagnosis", ())
         failure = f"{scenario['id']} {scenario['reason']} {scenario['expected']}"
-        own = [cause for cause in causes if _concerns(cause, incident, others)]
-        if not own and not _speaks_of(failure, incident, others):
+        related_causes = [cause for cause in causes if _is_related(cause, incident, others)]
+        if not related_causes and not _mentions_incident(failure, incident, others):
             continue
         red.append(scenario["id"])
-        said += [(_mark(cause, incident), _line(cause)) for cause in own]
+        graded_causes += [(_grade_cause(cause, incident), _format_cause(cause)) for cause in related_causes]
         # A scenario that lists several applications has causes for the others, too.
-        if not own and not any(each.app in failure for each in others):
-            said += [("unrelated", _line(cause)) for cause in causes if _is_confirmed(cause)]
-    marks = {mark for mark, _ in said}
+        if not related_causes and not any(other.app in failure for other in others):
+            graded_causes += [("unrelated", _format_cause(cause)) for cause in causes if _is_confirmed(cause)]
+    marks = {mark for mark, _ in graded_causes}
     wrong = "unrelated" in marks or ("other object" in marks and not marks & {"right", "object only"})
     return Score(
         incident,
         [*dict.fromkeys(red)],
         "wrong" if wrong else "right" if "right" in marks else "none",
-        [f"{mark}: {line}" for mark, line in dict.fromkeys(said)],
+        [f"{mark}: {line}" for mark, line in dict.fromkeys(graded_causes)],
     )
 
 
 def strays(planted: Sequence[Incident], results: Sequence[Document]) -> list[str]:
     """Return the confirmed causes that concern nothing planted: false alarms, unless the lab is broken."""
-    causes = [cause for run in results for each in run["scenarios"] for cause in each.get("diagnosis", ())]
+    causes = [
+        cause for run in results for scenario in run["scenarios"] for cause in scenario.get("diagnosis", ())
+    ]
     return sorted(
         {
-            _line(cause)
+            _format_cause(cause)
             for cause in causes
-            if _is_confirmed(cause) and not any(_concerns(cause, each, ()) for each in planted)
+            if _is_confirmed(cause) and not any(_is_related(cause, incident, ()) for incident in planted)
         }
     )
 
@@ -74,39 +76,41 @@ def _is_confirmed(cause: Document) -> bool:
     return not (cause.get("suspect") or cause.get("blamed"))
 
 
-def _mark(cause: Document, incident: Incident) -> str:
+def _grade_cause(cause: Document, incident: Incident) -> str:
     words = " ".join((cause["reason"], cause["message"], *cause.get("evidence", ())))
     # A finding about a missing object has that object's name as a part of its reason.
-    explains = all(re.search(each, f"{cause['object']} {words}", re.IGNORECASE) for each in incident.reason)
-    if _accepted(cause, incident):
+    explains = all(
+        re.search(pattern, f"{cause['object']} {words}", re.IGNORECASE) for pattern in incident.reason
+    )
+    if _is_expected_object(cause, incident):
         mark = "right" if explains else "object only"
     else:
         mark = "reason only" if explains and not cause["object"] else "other object"
     return mark if _is_confirmed(cause) else f"suspect, {mark}"
 
 
-def _accepted(cause: Document, incident: Incident) -> bool:
+def _is_expected_object(cause: Document, incident: Incident) -> bool:
     kind, _, rest = cause["object"].partition(" ")
-    named = f"{kind}/{rest}" if "/" in rest else f"{kind}//{rest}"
-    return any(fnmatchcase(named.lower(), each.lower()) for each in incident.objects)
+    object_path = f"{kind}/{rest}" if "/" in rest else f"{kind}//{rest}"
+    return any(fnmatchcase(object_path.lower(), pattern.lower()) for pattern in incident.objects)
 
 
-def _concerns(cause: Document, incident: Incident, others: Sequence[Incident]) -> bool:
+def _is_related(cause: Document, incident: Incident, others: Sequence[Incident]) -> bool:
     text = " ".join((cause["object"], cause["message"], *cause.get("affects", ())))
-    if _accepted(cause, incident) and not any(each.app in text for each in others):
+    if _is_expected_object(cause, incident) and not any(other.app in text for other in others):
         return True
     # The injected applications fill the lab, so which pods would lack capacity is arbitrary.
     if cause["reason"] == "NoSpareCapacity":
         return False
-    if not _speaks_of(" ".join((text, *cause.get("evidence", ()))), incident, others):
+    if not _mentions_incident(" ".join((text, *cause.get("evidence", ()))), incident, others):
         return False
     # An object of another application, or one at fault in another incident, is that one's cause.
-    if any(each.app in cause["object"] or _accepted(cause, each) for each in others):
+    if any(other.app in cause["object"] or _is_expected_object(cause, other) for other in others):
         return incident.app in text
     return True
 
 
-def _speaks_of(text: str, incident: Incident, others: Sequence[Incident]) -> bool:
+def _mentions_incident(text: str, incident: Incident, others: Sequence[Incident]) -> bool:
     if incident.app in text:
         return True
     if not incident.about or any(other.app in text for other in others):
@@ -114,5 +118,5 @@ def _speaks_of(text: str, incident: Incident, others: Sequence[Incident]) -> boo
     return bool(re.search(incident.about, text, re.IGNORECASE))
 
 
-def _line(cause: Document) -> str:
+def _format_cause(cause: Document) -> str:
     return " ".join(f"{cause['object'] or '(no object)'}: {cause['reason']}: {cause['message']}".split())

@@ -29,7 +29,7 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_serve
 
 
 @contextmanager
-def _private(folder: Path) -> Iterator[Path]:
+def _create_private_folder(folder: Path) -> Iterator[Path]:
     """Provide an empty folder. It has a fixed name, so that a killed run leaves no password behind for long."""
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(mode=0o700)
@@ -39,51 +39,59 @@ def _private(folder: Path) -> Iterator[Path]:
         shutil.rmtree(folder, ignore_errors=True)
 
 
-def _play(
-    repository: repositories.Repository, chosen: Sequence[cases.Case], given: argparse.Namespace
+def _run_cases(
+    repository: repositories.Repository, selected: Sequence[cases.Case], args: argparse.Namespace
 ) -> None:
-    scenarios = "none" if given.shared else given.scenarios
-    trials = Trials(repository, Options(given.results.with_suffix(".runs"), scenarios, given.shared))
+    scenarios = "none" if args.shared else args.scenarios
+    trials = Trials(repository, Options(args.results.with_suffix(".runs"), scenarios, args.shared))
     try:
         repository.open()
         for line in trials.begin():
             print(line, flush=True)
-        for case in chosen:
+        for case in selected:
             for result in trials.play(case):
-                results.append(given.results, result)
+                results.append(args.results, result)
                 print(result, flush=True)
-                for verdict in result.verdicts.values() if given.verbose else ():
+                for verdict in result.verdicts.values() if args.verbose else ():
                     print(verdict.printed, json.dumps(verdict.answer), sep="", flush=True)
     finally:
         repository.close()
 
 
-def _measure(chosen: Sequence[cases.Case], given: argparse.Namespace) -> bool:
+def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
     """Run the selected cases. Return whether every repository completed."""
     tools.offer()
     # A script's background job ignores SIGINT, and so would the commands that a trial has to interrupt.
     signal.signal(signal.SIGINT, signal.default_int_handler)
-    lab, whole = RunningLab(patience=180), True
-    with lab.alone(), _private(lab.folder / "commits") as folder:
+    lab, is_complete = RunningLab(patience=180), True
+    with lab.alone(), _create_private_folder(lab.folder / "commits") as folder:
         workstation = Workstation(lab, folder)
         remote = git_server.repository(LabProvider(workstation.described, provider.Options(build="up")).lab())
-        every = [repositories.named(name, workstation, remote) for name in cases.REPOSITORIES]
-        for repository in reversed(every):
+        all_repositories = [repositories.named(name, workstation, remote) for name in cases.REPOSITORIES]
+        for repository in reversed(all_repositories):
             repository.close()
-        given.results.parent.mkdir(parents=True, exist_ok=True)
-        if given.results.exists() and not given.resume:
-            written = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(given.results.stat().st_mtime))
-            given.results.rename(given.results.with_stem(f"{given.results.stem}-{written}"))
-        done = {result.name for result in results.read(given.results)}
-        for repository in every:
-            own = [case for case in chosen if case.repository == repository.name and set(case.pushes) - done]
+        args.results.parent.mkdir(parents=True, exist_ok=True)
+        if args.results.exists() and not args.resume:
+            timestamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(args.results.stat().st_mtime))
+            args.results.rename(args.results.with_stem(f"{args.results.stem}-{timestamp}"))
+        completed = {result.name for result in results.read(args.results)}
+        for repository in all_repositories:
+            pending_cases = [
+                case
+                for case in selected
+                if case.repository == repository.name and set(case.pushes) - completed
+            ]
             try:
-                if own:
-                    _play(repository, own, given)
+                if pending_cases:
+                    _run_cases(repository, pending_cases, args)
             except Failed as failed:
-                print(f"error: the {repository.name} repository was aborted: {failed}", file=sys.stderr, flush=True)
-                whole = False
-    return whole
+                print(
+                    f"error: the {repository.name} repository was aborted: {failed}",
+                    file=sys.stderr,
+                    flush=True,
+                )
+                is_complete = False
+    return is_complete
 
 
 def _parser() -> argparse.ArgumentParser:
@@ -119,23 +127,25 @@ def _parser() -> argparse.ArgumentParser:
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run the trials; 1 if that is not possible."""
-    given, whole = _parser().parse_args(arguments), True
+    args, is_complete = _parser().parse_args(arguments), True
     try:
-        possible = [case for case in cases.load() if not (given.shared and case.repository == cases.PLATFORM)]
-        chosen = cases.select(possible, given.only, given.harmless, given.seed)
-        if given.list:
-            print("\n".join(f"{case.repository:<10}{case.kind:<13}{case.name}" for case in chosen))
+        possible = [case for case in cases.load() if not (args.shared and case.repository == cases.PLATFORM)]
+        selected = cases.select(possible, args.only, args.harmless, args.seed)
+        if args.list:
+            print("\n".join(f"{case.repository:<10}{case.kind:<13}{case.name}" for case in selected))
             return 0
-        if not given.table:
-            whole = _measure(chosen, given)
+        if not args.table:
+            is_complete = _measure(selected, args)
     except (Problem, Failed) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
-    found = results.read(given.results)
-    print("\n".join(results.table(found)))
-    if lacking := {name for case in chosen for name in case.pushes} - {result.name for result in found}:
-        print(f"{len(lacking)} pushes have no result yet: go on with --resume")
-    return 0 if whole else 1
+    saved_results = results.read(args.results)
+    print("\n".join(results.table(saved_results)))
+    if missing := {name for case in selected for name in case.pushes} - {
+        result.name for result in saved_results
+    }:
+        print(f"{len(missing)} pushes have no result yet: go on with --resume")
+    return 0 if is_complete else 1
 
 
 if __name__ == "__main__":

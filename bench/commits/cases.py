@@ -88,19 +88,19 @@ def select(cases: Sequence[Case], words: Iterable[str], harmless: int | None, se
     """
     chosen = set[Case]() if words else set(cases)
     for word in words:
-        found = {case for case in cases if word in case.name or word in {case.kind, case.repository}}
-        if not found:
+        matches = {case for case in cases if word in case.name or word in {case.kind, case.repository}}
+        if not matches:
             raise Problem(f"no commit has '{word}' in its name", "see them with --list")
-        chosen |= found
+        chosen |= matches
     ordered: list[Case] = []
     for repository in REPOSITORIES:
         # All are shuffled, so that a selection keeps the order of the whole run.
-        own = [case for case in cases if case.repository == repository]
-        random.Random(seed).shuffle(own)  # noqa: S311 - no secret
-        wanted = {case for case in own if case in chosen}
+        repository_cases = [case for case in cases if case.repository == repository]
+        random.Random(seed).shuffle(repository_cases)  # noqa: S311 - no secret
+        included = {case for case in repository_cases if case in chosen}
         if harmless is not None:
-            wanted = {case for case in wanted if case.kind != HARMLESS}
-            count = harmless * sum(case.kind == HARMFUL for case in wanted)
-            wanted |= set([case for case in own if case.kind == HARMLESS][:count])
-        ordered += [case for case in own if case in wanted]
+            included = {case for case in included if case.kind != HARMLESS}
+            count = harmless * sum(case.kind == HARMFUL for case in included)
+            included |= set([case for case in repository_cases if case.kind == HARMLESS][:count])
+        ordered += [case for case in repository_cases if case in included]
     return ordered

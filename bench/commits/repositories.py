@@ -139,14 +139,14 @@ class Repository(ABC):
 
     def _request_reconcile(self, *sources: str) -> None:
         """Request reconciliation directly, because the webhook needs the ingress, which some commits break."""
-        asked = f"reconcile.fluxcd.io/requestedAt={time.time()}"
+        annotation = f"reconcile.fluxcd.io/requestedAt={time.time()}"
         self._kubectl(
             "annotate",
             "--overwrite",
             "--field-manager=notification-controller",
             "gitrepository",
             *sources,
-            asked,
+            annotation,
         )
 
     def _run_server_git(self, *arguments: str) -> str:

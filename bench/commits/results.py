@@ -42,10 +42,12 @@ class Result:
         verdict = str(answer.get("verdict", "no verdict"))
         if self.kind != HARMFUL or verdict != "red":
             return verdict
-        named = {problem["commit"] for problem in answer.get("problems", ()) if problem.get("commit")}
-        if any(not self.commit.startswith(commit) for commit in named):
+        blamed_commits = {
+            problem["commit"] for problem in answer.get("problems", ()) if problem.get("commit")
+        }
+        if any(not self.commit.startswith(commit) for commit in blamed_commits):
             return "wrong"
-        return "right" if named else "no commit"
+        return "right" if blamed_commits else "no commit"
 
     def is_miss(self, mode: str) -> bool:
         """Return whether the verdict is wrong for this kind of commit."""
@@ -54,7 +56,8 @@ class Result:
 
     def __str__(self) -> str:
         scores = "; ".join(
-            f"{mode}: {self.score(mode)} in {one.seconds:.0f} s" for mode, one in self.verdicts.items()
+            f"{mode}: {self.score(mode)} in {verdict.seconds:.0f} s"
+            for mode, verdict in self.verdicts.items()
         )
         mark = "error" if self.error else "miss" if any(map(self.is_miss, self.verdicts)) else "ok"
         return f"{mark:<6}{self.kind:<12}{self.name}  ({scores}){f'  {self.error}' if self.error else ''}"
@@ -68,32 +71,32 @@ def append(file: Path, result: Result) -> None:
 
 def read(file: Path) -> list[Result]:
     """Return the first result of each push, ignoring repeats."""
-    found: dict[str, Result] = {}
+    by_name: dict[str, Result] = {}
     for line in file.read_text(encoding="utf-8").splitlines() if file.exists() else ():
         try:
             entry = json.loads(line)
         except ValueError:
             continue
         verdicts = {mode: Verdict(**verdict) for mode, verdict in entry.pop("verdicts").items()}
-        found.setdefault(entry["name"], Result(**entry, verdicts=verdicts))
-    return list(found.values())
+        by_name.setdefault(entry["name"], Result(**entry, verdicts=verdicts))
+    return list(by_name.values())
 
 
-def _share(results: Sequence[Result], mode: str, counts: Callable[[Result, str], bool]) -> str:
+def _format_share(results: Sequence[Result], mode: str, counts: Callable[[Result, str], bool]) -> str:
     """A push without any verdict stays in the denominator."""
-    judged = [
+    scored = [
         result for result in results if mode in result.verdicts or (mode == NETWORK and not result.verdicts)
     ]
-    if not judged:
+    if not scored:
         return "not run"
-    count = sum(mode in result.verdicts and counts(result, mode) for result in judged)
-    return f"{count} of {len(judged)} ({count / len(judged):.0%})".replace("%", " %")
+    count = sum(mode in result.verdicts and counts(result, mode) for result in scored)
+    return f"{count} of {len(scored)} ({count / len(scored):.0%})".replace("%", " %")
 
 
-def _median(results: Sequence[Result], mode: str) -> str:
+def _format_median(results: Sequence[Result], mode: str) -> str:
     times = [result.verdicts[mode].late for result in results if mode in result.verdicts]
-    known = [late for late in times if late is not None]
-    return f"{statistics.median(known):.1f} s" if known else "not run"
+    latencies = [late for late in times if late is not None]
+    return f"{statistics.median(latencies):.1f} s" if latencies else "not run"
 
 
 def table(results: Sequence[Result]) -> Iterator[str]:
@@ -113,12 +116,17 @@ def table(results: Sequence[Result]) -> Iterator[str]:
     for title, group, counts, aim in (
         ("not applied, and green", unapplied, is_green, "0"),
         ("harmful, and red with the right commit", harmful, is_right, "80 %; 95 %"),
-        ("the same of those that leave every pod Ready", [one for one in harmful if one.ready], is_right, ""),
+        (
+            "the same of those that leave every pod Ready",
+            [push for push in harmful if push.ready],
+            is_right,
+            "",
+        ),
         ("harmful, and green", harmful, is_green, ""),
         ("harmless, and not green", harmless, Result.is_miss, "at most 1 %"),
     ):
-        yield f"| {title} | {' | '.join(_share(group, mode, counts) for mode in MODES)} | {aim} |"
-    medians = " | ".join(_median(harmless, mode) for mode in MODES)
+        yield f"| {title} | {' | '.join(_format_share(group, mode, counts) for mode in MODES)} | {aim} |"
+    medians = " | ".join(_format_median(harmless, mode) for mode in MODES)
     yield f"| from the settled cluster to the verdict on a harmless push, median | {medians} | 15 s; 60 s |"
     yield ""
     yield f"{len(results)} pushes, {sum(bool(result.error) for result in results)} with an error"

@@ -24,10 +24,10 @@ from clusterspec import paths
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.waiting import Timeouts
 
-_AT_MOST = 360
+_COMMAND_TIMEOUT_SECONDS = 360
 """Seconds after which a command is interrupted, and has no verdict."""
 # A DNS record needs an external-dns sync and a zone transfer; a certificate needs an ACME order.
-_FLIPS, _WORKS = Timeouts(75, every=2, hold=2), Timeouts(150, every=3)
+_FLIPS, _RECOVERY_TIMEOUT = Timeouts(75, every=2, hold=2), Timeouts(150, every=3)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,8 +50,8 @@ class Trials:
     def begin(self) -> Iterator[str]:
         """Record the baseline run for the first push, and yield progress messages."""
         self._first = self._repository.git("rev-parse", "HEAD")
-        if remaining(lambda: self._failures(self._journeys), _WORKS):
-            failures = {journey: self._failures([journey]) for journey in self._journeys}
+        if remaining(lambda: self._run_journeys(self._journeys), _RECOVERY_TIMEOUT):
+            failures = {journey: self._run_journeys([journey]) for journey in self._journeys}
             yield from (f"error: from the start, {failure}" for failure in failures.values() if failure)
             # Drop journeys that already fail, or every harmless push would count as an error.
             self._journeys = tuple(journey for journey, failure in failures.items() if not failure)
@@ -70,7 +70,7 @@ class Trials:
         repository = self._repository
         before = repository.pull()
         try:
-            yield self._harm(case) if case.kind == HARMFUL else self._change(case)
+            yield self._push_harmful(case) if case.kind == HARMFUL else self._push_change(case)
         except Problem as problem:
             repository.git("clean", "--quiet", "--force")
             yield from (Result(name, kind, error=str(problem)) for name, kind in case.pushes.items())
@@ -81,34 +81,36 @@ class Trials:
         repository.pull()
         repository.git("read-tree", "--reset", "-u", before)
         repository.commit(f"revert {case.name}")
-        result = self._judge(
+        result = self._push_and_verify(
             Result(f"revert {case.name}", HARMLESS), scenarios=self._options.scenarios == "all"
         )
-        yield _with_error(result, remaining(lambda: self._failures(self._journeys), _WORKS))
+        yield _with_error(result, remaining(lambda: self._run_journeys(self._journeys), _RECOVERY_TIMEOUT))
 
-    def _harm(self, case: Case) -> Result:
+    def _push_harmful(self, case: Case) -> Result:
         repository = self._repository
-        already = remaining(lambda: self._failures([case.witness]), Timeouts(10, every=3))
+        prior_failure = remaining(lambda: self._run_journeys([case.witness]), Timeouts(10, every=3))
         earlier, later = NEIGHBOURS[repository.name]
         repository.commit("name an owner", [earlier])
         commit = repository.commit(case.name, case.edits)
         repository.commit("describe it", [later])
         result = Result(case.name, HARMFUL, commit, ready=case.ready)
-        result = self._judge(result, scenarios=self._options.scenarios != "none")
-        if already:
-            return _with_error(result, f"before the commit, {already}")
+        result = self._push_and_verify(result, scenarios=self._options.scenarios != "none")
+        if prior_failure:
+            return _with_error(result, f"before the commit, {prior_failure}")
         # Run the witness only after the rollout, because every journey fails during a restart.
         works = remaining(
-            lambda: "" if self._failures([case.witness]) else f"{case.witness} still works", _FLIPS
+            lambda: "" if self._run_journeys([case.witness]) else f"{case.witness} still works", _FLIPS
         )
         return _with_error(result, works)
 
-    def _change(self, case: Case) -> Result:
+    def _push_change(self, case: Case) -> Result:
         self._repository.commit(case.name, case.edits)
         scenarios = {"all": True, "sample": case.scenarios, "none": False}[self._options.scenarios]
-        result = self._judge(Result(case.name, case.kind), scenarios=scenarios, also_told=case.also_told)
+        result = self._push_and_verify(
+            Result(case.name, case.kind), scenarios=scenarios, also_told=case.also_told
+        )
         witnesses = (case.witness,) if case.witness else self._journeys
-        return _with_error(result, remaining(lambda: self._failures(witnesses), Timeouts(30, every=3)))
+        return _with_error(result, remaining(lambda: self._run_journeys(witnesses), Timeouts(30, every=3)))
 
     def _reset(self, case: Case) -> None:
         """Force-reset the branch. A revert would not be applied either, and would spoil the next verdict."""
@@ -118,24 +120,24 @@ class Trials:
         shutil.rmtree(self._runs)
         shutil.copytree(self._at_first, self._runs)
 
-    def _judge(self, result: Result, *, scenarios: bool, also_told: str = "") -> Result:
+    def _push_and_verify(self, result: Result, *, scenarios: bool, also_told: str = "") -> Result:
         """Push, then run `verify` while independently timing the cluster's convergence."""
         repository, error, late = self._repository, "", None
         head = repository.push(also_told)
         # A depot commit is applied within seconds or not at all.
-        patience = "20s" if repository.name == DEPOT else "3m"
+        timeout = "20s" if repository.name == DEPOT else "3m"
         verify = (
             "verify",
             f"--revision={head}",
             f"--repository={repository.folder}",
-            f"--timeout={patience}",
+            f"--timeout={timeout}",
         )
-        began = time.time()
+        start_time = time.time()
         with ThreadPoolExecutor(1) as pool:
             running = pool.submit(self._clusterspec, *verify)
             try:
                 settled = repository.settle(head, pods=result.ready)
-                late = max(began + running.result().seconds - settled, 0.0)
+                late = max(start_time + running.result().seconds - settled, 0.0)
             except Failed as failed:
                 error = str(failed)
         verdicts = {NETWORK: replace(running.result(), late=late)}
@@ -144,13 +146,13 @@ class Trials:
             verdicts[INVENTORY] = replace(verdict, late=None if error else verdict.seconds)
         return replace(result, verdicts=verdicts, error=error)
 
-    def _failures(self, journeys: Sequence[str]) -> str:
+    def _run_journeys(self, journeys: Sequence[str]) -> str:
         failure, namespace = self._repository.workstation.failure, self._repository.namespace
         with ThreadPoolExecutor(4) as pool:
             return "; ".join(filter(None, pool.map(failure, journeys, [namespace] * len(journeys))))
 
     def _clusterspec(self, *arguments: str) -> Verdict:
-        workstation, began = self._repository.workstation, time.time()
+        workstation, start_time = self._repository.workstation, time.time()
         command = [
             *workstation.enter,
             sys.executable,
@@ -175,18 +177,18 @@ class Trials:
             text=True,
         ) as process:
             try:
-                output, printed = process.communicate(timeout=_AT_MOST)
+                output, printed = process.communicate(timeout=_COMMAND_TIMEOUT_SECONDS)
             except subprocess.TimeoutExpired:
                 # SIGINT lets the command clean up the objects that its scenarios created.
                 process.send_signal(signal.SIGINT)
-                output, printed = "", f"interrupted after {_AT_MOST} s"
+                output, printed = "", f"interrupted after {_COMMAND_TIMEOUT_SECONDS} s"
                 with suppress(subprocess.TimeoutExpired):
                     printed = process.communicate(timeout=120)[1] + printed
                 process.kill()
-        return Verdict(_parsed(output), time.time() - began, printed=printed[-4000:])
+        return Verdict(_parse_output(output), time.time() - start_time, printed=printed[-4000:])
 
 
-def _parsed(output: str) -> dict[str, Any]:
+def _parse_output(output: str) -> dict[str, Any]:
     try:
         return json.loads(output)
     except ValueError:

@@ -26,24 +26,24 @@ _WATCHED = "kustomizations,helmreleases,deployments,statefulsets,daemonsets"
 
 def run(command: Sequence[str], given: str = "", **options: Any) -> str:
     """Return what a command prints. Raises `Failed`."""
-    done = subprocess.run(command, input=given, capture_output=True, text=True, check=False, **options)
-    if done.returncode:
-        raise Failed(done.stderr.strip()[-400:] or f"exit status {done.returncode}")
-    return done.stdout
+    process = subprocess.run(command, input=given, capture_output=True, text=True, check=False, **options)
+    if process.returncode:
+        raise Failed(process.stderr.strip()[-400:] or f"exit status {process.returncode}")
+    return process.stdout
 
 
 def remaining(objection: Callable[[], str], timeouts: Timeouts) -> str:
     """Poll until `objection` returns no error. Return the last error on timeout, otherwise ""."""
-    said = [""]
+    errors = [""]
 
     def poll() -> str:
-        said.append(objection())
-        return said[-1]
+        errors.append(objection())
+        return errors[-1]
 
     try:
         eventually(poll, lambda last: not last, expected="no objection", timeouts=timeouts)
     except NeverHappened:
-        return next(filter(None, reversed(said)))
+        return next(filter(None, reversed(errors)))
     return ""
 
 
@@ -52,28 +52,34 @@ def unsettled(items: Sequence[Mapping[str, Any]], commit: str, source: str, *, p
 
     source: the GitRepository whose Kustomizations count; "" for all. pods: whether workloads count.
     """
-    for item in items:
-        kind, metadata, spec, status = item["kind"], item["metadata"], item["spec"], item.get("status", {})
+    for resource in items:
+        kind, metadata, spec, status = (
+            resource["kind"],
+            resource["metadata"],
+            resource["spec"],
+            resource.get("status", {}),
+        )
         if spec.get("suspend") or metadata["name"] == BROKEN:
             continue
-        done = status.get("observedGeneration") == metadata["generation"]
+        is_settled = status.get("observedGeneration") == metadata["generation"]
         if kind == "Kustomization":
-            done = source not in {"", spec["sourceRef"]["name"]} or status.get(
+            is_settled = source not in {"", spec["sourceRef"]["name"]} or status.get(
                 "lastAppliedRevision", ""
             ).endswith(commit)
         elif kind == "HelmRelease":
-            done &= any(
-                (one["type"], one["status"]) == ("Ready", "True") for one in status.get("conditions", ())
+            is_settled &= any(
+                (condition["type"], condition["status"]) == ("Ready", "True")
+                for condition in status.get("conditions", ())
             )
         elif not pods:
             continue
         elif kind == "DaemonSet":
-            done &= status.get("numberReady") == status.get("desiredNumberScheduled")
+            is_settled &= status.get("numberReady") == status.get("desiredNumberScheduled")
         else:
-            done &= {status.get(key, 0) for key in ("replicas", "updatedReplicas", "readyReplicas")} == {
-                spec["replicas"]
-            }
-        if not done:
+            is_settled &= {
+                status.get(key, 0) for key in ("replicas", "updatedReplicas", "readyReplicas")
+            } == {spec["replicas"]}
+        if not is_settled:
             yield f"{kind} {metadata['namespace']}/{metadata['name']}"
 
 

@@ -19,12 +19,14 @@ from clusterspec.inventory import InventoryErrors
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.outcomes import CannotObserve
 
-_PATIENCE_SECONDS = 300
+_TIMEOUT_SECONDS = 300
 
 
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench.corpus", description=__doc__)
-    parser.add_argument("-v", "--verbose", action="store_true", help="also list each miss and each false alarm")
+    parser.add_argument(
+        "-v", "--verbose", action="store_true", help="also list each miss and each false alarm"
+    )
     parser.add_argument("--only", choices=("incidents", "healthy"), help="replay only these recordings")
     parser.add_argument(
         "--record",
@@ -35,13 +37,13 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "incident", nargs="*", help="with --record: numbers, or sets (without those of shared components)"
     )
-    given = parser.parse_args()
-    if given.incident and not given.record:
+    args = parser.parse_args()
+    if args.incident and not args.record:
         parser.error("incidents are named only with --record")
-    return given
+    return args
 
 
-def _groups(names: Sequence[str]) -> list[list[incidents.Incident]]:
+def _load_groups(names: Sequence[str]) -> list[list[incidents.Incident]]:
     """Return a group for each set, and one of the single incidents."""
     sets = [incidents.of_set(name) for name in names if name in incidents.SETS]
     groups = [[incident for incident in members if not incident.shared] for members in sets]
@@ -50,8 +52,8 @@ def _groups(names: Sequence[str]) -> list[list[incidents.Incident]]:
 
 
 def _record(file: Path, names: Sequence[str]) -> None:
-    groups = _groups(names)
-    lab, api = RunningLab(_PATIENCE_SECONDS), recorder.api_of_lab()
+    groups = _load_groups(names)
+    lab, api = RunningLab(_TIMEOUT_SECONDS), recorder.api_of_lab()
     with lab.alone():
         lab.remove()
         if not groups:
@@ -64,28 +66,28 @@ def _record(file: Path, names: Sequence[str]) -> None:
             recording.save(disguise.disguised(replace(recorded, notes=notes), subjects), file)
         finally:
             lab.remove()
-    for name, why in notes["errors"].items():
-        print(f"not counted: {name}: {why}")
+    for name, reason in notes["errors"].items():
+        print(f"not counted: {name}: {reason}")
 
 
-def _replay(given: argparse.Namespace) -> None:
+def _replay(args: argparse.Namespace) -> None:
     measured = figures.measure(
-        recording.files(recording.INCIDENTS) if given.only != "healthy" else (),
-        recording.files(recording.HEALTHY) if given.only != "incidents" else (),
+        recording.files(recording.INCIDENTS) if args.only != "healthy" else (),
+        recording.files(recording.HEALTHY) if args.only != "incidents" else (),
     )
-    sections = [figures.details] if given.verbose else []
+    sections = [figures.details] if args.verbose else []
     print("\n\n".join("\n".join(section(measured)) for section in (*sections, figures.table, figures.totals)))
 
 
 def main() -> int:
     """Run the command. Return 1 on failure."""
-    given = _arguments()
+    args = _arguments()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        if given.record:
-            _record(given.record, given.incident)
+        if args.record:
+            _record(args.record, args.incident)
         else:
-            _replay(given)
+            _replay(args)
     except (Problem, InventoryErrors, Failed, CannotObserve, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1

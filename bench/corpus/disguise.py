@@ -27,12 +27,12 @@ _PODS = "/api/v1/pods"
 _HELM_RELEASE = "helm.sh/release.v1"
 _APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _SHORTEST_CHARACTERS = 8
-_TELLING = r"(?:pass(?:w(?:or)?d|phrase)?|secret|token|credentials?|key|salt|pepper|auth)"
-_TELLING_NAME = re.compile(rf"(?i){_TELLING}$")
+_SECRET_WORDS = r"(?:pass(?:w(?:or)?d|phrase)?|secret|token|credentials?|key|salt|pepper|auth)"
+_SECRET_NAME = re.compile(rf"(?i){_SECRET_WORDS}$")
 _PUBLIC_NAME = re.compile(
     r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type|email|client[-_]?id)$"
 )
-_SELF_EVIDENT = (
+_CREDENTIAL_FORMATS = (
     # The body of a key in PEM, also where its line feeds are escaped.
     re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----(?:\s|\\+n)*((?:[\w+/=\s]|\\+n){40,})"),
     # The same in base64, as in a kubeconfig.
@@ -50,7 +50,7 @@ _PUBLIC_SSH_KEY = re.compile(r"(?:ssh-|ecdsa-)[\w-]+ AAAA\S+")
 # postgres://wiki:Xk3fQ9@db/wiki
 _IN_URL = re.compile(r"://[^\s:/@]*:([^\s@$\{]+)@")
 # As in a file of settings, "client_secret: Xk3fQ9…"
-_ASSIGNED = re.compile(rf"(?i){_TELLING}[\"']?\s*[:=]\s*[\"']?([\w+/=~-]{{12,}})(?![\w.:])")
+_ASSIGNED = re.compile(rf"(?i){_SECRET_WORDS}[\"']?\s*[:=]\s*[\"']?([\w+/=~-]{{12,}})(?![\w.:])")
 _LONG_WORD = re.compile(r"[A-Za-z0-9+_-][A-Za-z0-9+/_-]{19,}")
 _INDEX_VARIABLES = ("PIP_INDEX_URL", "UV_INDEX_URL", "UV_DEFAULT_INDEX", "GOPROXY", "NPM_CONFIG_REGISTRY")
 _REGISTRIES = re.compile(
@@ -66,16 +66,16 @@ def disguised(recording: Recording, subjects: Collection[str] = (), known: Colle
     known: further credentials.
     """
     salt = secrets.token_bytes(16)
-    hide = _hider({*known, *_credentials(recording, subjects)}, salt)
-    lists = {path: _mapped(items, hide) for path, items in recording.lists.items()}
+    hide = _build_redactor({*known, *_find_credentials(recording, subjects)}, salt)
+    lists = {path: _map_strings(items, hide) for path, items in recording.lists.items()}
     for original, secret in zip(recording.lists.get(SECRETS, ()), lists.get(SECRETS, ()), strict=True):
-        own = original["metadata"]["namespace"] in subjects and original.get("type") != _HELM_RELEASE
+        is_subject = original["metadata"]["namespace"] in subjects and original.get("type") != _HELM_RELEASE
         for key, value in part(original, "data").items():
-            text = _decoded(value)
+            text = _decode_base64(value)
             if text is not None and original.get("type") != _HELM_RELEASE:
-                secret["data"][key] = _encoded(hide(text))
-            elif not own:
-                secret["data"][key] = _encoded(_made_up("x" * min(len(value) * 3 // 4, 64), salt))
+                secret["data"][key] = _encode_base64(hide(text))
+            elif not is_subject:
+                secret["data"][key] = _encode_base64(_make_fake("x" * min(len(value) * 3 // 4, 64), salt))
         if secret.get("data") != original.get("data"):
             part(secret, "metadata", "annotations").pop(_APPLIED, None)
     return replace(
@@ -83,61 +83,71 @@ def disguised(recording: Recording, subjects: Collection[str] = (), known: Colle
         lists=lists,
         logs={key: hide(log) for key, log in recording.logs.items()},
         refusals={key: (status, hide(body)) for key, (status, body) in recording.refusals.items()},
-        notes={**_mapped(recording.notes, hide), "subjects": sorted(subjects)},
+        notes={**_map_strings(recording.notes, hide), "subjects": sorted(subjects)},
     )
 
 
-def _hider(values: Collection[str], salt: bytes) -> Callable[[str], str]:
+def _build_redactor(values: Collection[str], salt: bytes) -> Callable[[str], str]:
     """Return the function that disguises a text."""
     replacements = _local_names()
     for value in values:
-        for form in (str, _encoded, lambda text: quote(text, safe="")):
-            replacements[form(value)] = form(_made_up(value, salt))
+        for form in (str, _encode_base64, lambda text: quote(text, safe="")):
+            replacements[form(value)] = form(_make_fake(value, salt))
     longest_first = sorted(replacements.items(), key=lambda pair: -len(pair[0]))
-    done: dict[str, str] = {}
+    cache: dict[str, str] = {}
 
-    def hide_body(found: re.Match[str]) -> str:
-        return found[0][: found.start(1) - found.start()] + _made_up(found[1], salt)
+    def hide_body(match: re.Match[str]) -> str:
+        return match[0][: match.start(1) - match.start()] + _make_fake(match[1], salt)
 
     def hide(text: str) -> str:
         if len(text) < _SHORTEST_CHARACTERS:
             return text
-        if text not in done:
+        if text not in cache:
             hidden = _REGISTRIES.sub("packages.example", text)
-            for pattern in _SELF_EVIDENT:
+            for pattern in _CREDENTIAL_FORMATS:
                 hidden = pattern.sub(hide_body, hidden)
-            for value, made_up in longest_first:
-                hidden = hidden.replace(value, made_up)
-            done[text] = hidden
-        return done[text]
+            for value, fake in longest_first:
+                hidden = hidden.replace(value, fake)
+            cache[text] = hidden
+        return cache[text]
 
     return hide
 
 
 def leaks(recording: Recording) -> list[str]:
     """Return where a recording has a credential that is not made up, or a name of this machine; never the value."""
-    places = {path: "\n".join(set(_strings(items))) for path, items in recording.lists.items()}
-    places |= {f"the log {key}": log for key, log in recording.logs.items()}
-    places["the notes and refusals"] = "\n".join(_strings([recording.notes, recording.refusals]))
+    texts_by_location = {
+        path: "\n".join(set(_walk_strings(items))) for path, items in recording.lists.items()
+    }
+    texts_by_location |= {f"the log {key}": log for key, log in recording.logs.items()}
+    texts_by_location["the notes and refusals"] = "\n".join(
+        _walk_strings([recording.notes, recording.refusals])
+    )
     # Their data are searched decoded, below.
-    places[SECRETS] = "\n".join(_strings([secret["metadata"] for secret in recording.lists.get(SECRETS, ())]))
+    texts_by_location[SECRETS] = "\n".join(
+        _walk_strings([secret["metadata"] for secret in recording.lists.get(SECRETS, ())])
+    )
     for secret in recording.lists.get(SECRETS, ()):
-        texts = (_decoded(value) or "" for value in part(secret, "data").values())
-        places[f"Secret {secret['metadata']['namespace']}/{secret['metadata']['name']}"] = "\n".join(texts)
+        texts = (_decode_base64(value) or "" for value in part(secret, "data").values())
+        texts_by_location[f"Secret {secret['metadata']['namespace']}/{secret['metadata']['name']}"] = (
+            "\n".join(texts)
+        )
     real = [
-        value for value in _credentials(recording, recording.notes.get("subjects", ())) if _is_real(value)
+        value
+        for value in _find_credentials(recording, recording.notes.get("subjects", ()))
+        if _is_real(value)
     ]
     # /srv/c is no part of /srv/checkout.
     local = [
         re.compile(rf"{re.escape(name)}(?![\w-])") for name, other in _local_names().items() if name != other
     ]
     return [
-        place
-        for place, text in places.items()
+        location
+        for location, text in texts_by_location.items()
         if any(word in text for word in real)
         or any(pattern.search(text) for pattern in local)
         or _REGISTRIES.search(text)
-        or any(_is_real(body) for pattern in _SELF_EVIDENT for body in pattern.findall(text))
+        or any(_is_real(body) for pattern in _CREDENTIAL_FORMATS for body in pattern.findall(text))
     ]
 
 
@@ -146,14 +156,14 @@ def _is_real(value: str) -> bool:
     return MARK not in letters and letters[:4] != MARK[: len(letters)]
 
 
-def _made_up(value: str, salt: bytes) -> str:
+def _make_fake(value: str, salt: bytes) -> str:
     """Return a value with the same length and punctuation; equal values stay equal, and others differ."""
     filler = MARK + hashlib.sha256(salt + value.encode()).hexdigest()[:12]
     characters = iter(filler * (len(value) // len(filler) + 1))
-    return re.sub(r"(\\+n)|[^\W_]", lambda found: found[1] or next(characters), value)
+    return re.sub(r"(\\+n)|[^\W_]", lambda match: match[1] or next(characters), value)
 
 
-def _credentials(recording: Recording, subjects: Collection[str]) -> set[str]:
+def _find_credentials(recording: Recording, subjects: Collection[str]) -> set[str]:
     """Return the platform's passwords and tokens that are recognisable only by where they are stored."""
     names = {item["metadata"]["name"] for items in recording.lists.values() for item in items}
 
@@ -164,7 +174,7 @@ def _credentials(recording: Recording, subjects: Collection[str]) -> set[str]:
     values: set[str] = set()
     for secret in (secret for secret in of_platform(SECRETS) if secret.get("type") != _HELM_RELEASE):
         for key, value in part(secret, "data").items():
-            values.update(_in_secret(key, _decoded(value) or ""))
+            values.update(_extract_credentials(key, _decode_base64(value) or ""))
     settings = [pair for item in of_platform(_CONFIG_MAPS) for pair in part(item, "data").items()]
     for pod in of_platform(_PODS):
         for container in (*parts(pod, "spec", "containers"), *parts(pod, "spec", "initContainers")):
@@ -176,15 +186,13 @@ def _credentials(recording: Recording, subjects: Collection[str]) -> set[str]:
     return {value for value in values if len(value) >= _SHORTEST_CHARACTERS and value not in names}
 
 
-def _in_secret(key: str, text: str) -> Iterator[str]:
+def _extract_credentials(key: str, text: str) -> Iterator[str]:
     text = _PUBLIC_SSH_KEY.sub("", _PEM.sub("", text)).strip()
-    if _PUBLIC_NAME.search(key) or any(pattern.search(text) for pattern in _SELF_EVIDENT if " " not in text):
-        return
-    if (
-        re.fullmatch(r"[^\s{]+", text)
-        and "://" not in text
-        and (_TELLING_NAME.search(key) or "." not in text)
+    if _PUBLIC_NAME.search(key) or any(
+        pattern.search(text) for pattern in _CREDENTIAL_FORMATS if " " not in text
     ):
+        return
+    if re.fullmatch(r"[^\s{]+", text) and "://" not in text and (_SECRET_NAME.search(key) or "." not in text):
         yield text
         return
     yield from _IN_URL.findall(text)
@@ -205,23 +213,23 @@ def _local_names() -> dict[str, str]:
     return names | {str(folder): "/srv/checkout" for folder in folders if len(folder.parts) > 2}  # noqa: PLR2004
 
 
-def _mapped(node: Any, change: Callable[[str], str]) -> Any:
+def _map_strings(node: Any, change: Callable[[str], str]) -> Any:
     if isinstance(node, dict):
-        return {key: _mapped(value, change) for key, value in node.items()}
+        return {key: _map_strings(value, change) for key, value in node.items()}
     if isinstance(node, list | tuple):
-        return [_mapped(value, change) for value in node]
+        return [_map_strings(value, change) for value in node]
     return change(node) if isinstance(node, str) else node
 
 
-def _strings(node: Any) -> Iterator[str]:
+def _walk_strings(node: Any) -> Iterator[str]:
     if isinstance(node, str):
         yield node
     elif isinstance(node, dict | list | tuple):
         for value in node.values() if isinstance(node, dict) else node:
-            yield from _strings(value)
+            yield from _walk_strings(value)
 
 
-def _decoded(value: str | None) -> str | None:
+def _decode_base64(value: str | None) -> str | None:
     """Return the text of a Secret's value; None if it is binary."""
     try:
         return base64.b64decode(value or "").decode()
@@ -229,5 +237,5 @@ def _decoded(value: str | None) -> str | None:
         return None
 
 
-def _encoded(text: str) -> str:
+def _encode_base64(text: str) -> str:
     return base64.b64encode(text.encode()).decode()

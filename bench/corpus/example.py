@@ -24,14 +24,14 @@ _NAMES = {
 
 def content() -> bytes:
     """Return the file; the same recording and collector give the same bytes."""
-    whole = recording.load(_RECORDING)
-    groups: list[dict[str, str]] = whole.notes["groups"]
+    full_recording = recording.load(_RECORDING)
+    groups: list[dict[str, str]] = full_recording.notes["groups"]
     incidents = {app: incident for group in groups for app, incident in group.items()}
-    cut = whole.without([app for app, incident in incidents.items() if incident not in _NAMES])
-    written = json.dumps(files.to_json(health.take(RecordedApi(cut))), separators=(",", ":"))
+    excerpt = full_recording.without([app for app, incident in incidents.items() if incident not in _NAMES])
+    text = json.dumps(files.to_json(health.take(RecordedApi(excerpt))), separators=(",", ":"))
     for app, incident in incidents.items():
-        written = written.replace(app, _NAMES.get(incident, app))
-    return gzip.compress(written.encode(), mtime=0)
+        text = text.replace(app, _NAMES.get(incident, app))
+    return gzip.compress(text.encode(), mtime=0)
 
 
 if __name__ == "__main__":

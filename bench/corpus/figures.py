@@ -41,7 +41,7 @@ class Figures:
         self.results += scores.of_incidents(recorded, judge)
         errors = self.errors | recorded.notes["errors"]
         counted = {BYSTANDER.name, *(result.incident.name for result in self.results)}
-        self.errors = {name: why for name, why in errors.items() if name not in counted}
+        self.errors = {name: reason for name, reason in errors.items() if name not in counted}
 
     def add_healthy(self, file: Path) -> None:
         """Replay a recording of a healthy cluster."""
@@ -49,8 +49,8 @@ class Figures:
         self.programs.update(recorded.notes.get("programs", ()))
         for statement in judge(recorded):
             key = (statement.finding.object, statement.finding.reason)
-            known, files = self.alarms.get(key, (statement, []))
-            self.alarms[key] = (known if known.is_problem else statement, [*files, file.name])
+            previous, files = self.alarms.get(key, (statement, []))
+            self.alarms[key] = (previous if previous.is_problem else statement, [*files, file.name])
 
     def alarms_that_are(self, *, problems: bool) -> list[Statement]:
         """Return the problems on healthy data, or the warnings."""
@@ -81,13 +81,13 @@ def judge(recorded: Recording) -> Sequence[Statement]:
     snapshot = health.take(RecordedApi(recorded))
     findings = {
         (str(analyzed.object), analyzed.reason): analyzed
-        for found in snapshot.derived(analysis.by_object).values()
-        for analyzed in found
+        for object_findings in snapshot.derived(analysis.by_object).values()
+        for analyzed in object_findings
     }
     statements: dict[Statement, None] = {}
     for check in SCENARIOS:
-        judged = health.judge(snapshot, check, (), snapshot.taken.date())
-        for finding in (*judged.open, *judged.warnings):
+        evaluation = health.judge(snapshot, check, (), snapshot.taken.date())
+        for finding in (*evaluation.open, *evaluation.warnings):
             analyzed = findings.get((finding.object, finding.reason))
             rule = analyzed.rule if analyzed else catalogue.rule_of(finding.reason)
             statements[Statement(finding, rule.reason if rule else finding.reason, not finding.warning)] = (
@@ -124,9 +124,11 @@ def table(figures: Figures) -> Iterator[str]:
     yield f"{'':<40}{'incidents':>16}{'when healthy':>20}"
     yield f"{'rule':<32}{'level':<8}{'all':>8}{'only it':>8}{'problems':>10}{'warnings':>10}  only it explains"
     for rule in sorted({*explains, *problems, *warnings}):
-        alone = sorted(result.incident.name[:3] for result in figures.results if result.rules == {rule})
-        counts = f"{explains[rule]:>8}{len(alone):>8}{problems[rule]:>10}{warnings[rule]:>10}"
-        yield f"{rule:<32}{levels.get(rule, ''):<8}{counts}  {' '.join(alone)}".rstrip()
+        exclusive_incidents = sorted(
+            result.incident.name[:3] for result in figures.results if result.rules == {rule}
+        )
+        counts = f"{explains[rule]:>8}{len(exclusive_incidents):>8}{problems[rule]:>10}{warnings[rule]:>10}"
+        yield f"{rule:<32}{levels.get(rule, ''):<8}{counts}  {' '.join(exclusive_incidents)}".rstrip()
     unseen = sorted(levels.keys() - {*explains, *problems, *warnings})
     yield f"\n{len(unseen)} rules explain no incident and raise no alarm: {', '.join(unseen)}"
 
@@ -143,7 +145,7 @@ def details(figures: Figures) -> Iterator[str]:
         level = "problem" if statement.is_problem else "warning"
         yield f"{level} when healthy ({', '.join(dict.fromkeys(files))}): {statement.finding}"
         yield from (f"    {line[:300]}" for line in statement.finding.evidence)
-    for name, why in sorted(figures.errors.items()):
-        yield f"not counted: {name}: {' '.join(why.split())[:300]}"
+    for name, reason in sorted(figures.errors.items()):
+        yield f"not counted: {name}: {' '.join(reason.split())[:300]}"
     if figures.results and (unrecorded := figures.unrecorded()):
         yield f"not recorded: {' '.join(name[:3] for name in unrecorded)}"

@@ -31,7 +31,7 @@ _HEALTHY_SECONDS = 30
 _AFTER_INJECTION_SECONDS = 150
 _AFTER_WITNESS_SECONDS = 75
 """Rules wait for errors to repeat and for starts to end, most for up to two minutes."""
-_HELD = (
+_BASELINE_KINDS = (
     ("/api/v1", "persistentvolumeclaims"),
     ("/api/v1", "services"),
     ("/apis/apps/v1", "daemonsets"),
@@ -52,15 +52,17 @@ class _Outcome:
 
 def inject(lab: RunningLab, api: Api, groups: Sequence[Sequence[Incident]]) -> dict[str, Any]:
     """Return the notes, once every incident has lasted long enough. Each group gets an unrelated broken pod."""
-    named = [
+    bound_groups = [
         [incident.named(incidents.random_name(), lab.domain) for incident in (*group, incidents.BYSTANDER)]
         for group in groups
     ]
-    planted = [incident for group in named for incident in group]
+    injected = [incident for group in bound_groups for incident in group]
 
-    with ThreadPoolExecutor(len(planted)) as pool:
-        found = pool.map(lambda incident: _plant(lab, api, incident), planted)
-        outcomes = {incident.app: outcome for incident, outcome in zip(planted, found, strict=True)}
+    with ThreadPoolExecutor(len(injected)) as pool:
+        ordered_outcomes = pool.map(lambda incident: _inject_incident(lab, api, incident), injected)
+        outcomes = {
+            incident.app: outcome for incident, outcome in zip(injected, ordered_outcomes, strict=True)
+        }
     pause(max(0.0, *(outcome.ripe_at - time.monotonic() for outcome in outcomes.values())))
     before: dict[str, list[JsonObject]] = {}
     for outcome in outcomes.values():
@@ -70,15 +72,15 @@ def inject(lab: RunningLab, api: Api, groups: Sequence[Sequence[Incident]]) -> d
         "domain": lab.domain,
         "groups": [
             {incident.app: incident.name for incident in group if not outcomes[incident.app].error}
-            for group in named
+            for group in bound_groups
         ],
-        "errors": {incident.name: error for incident in planted if (error := outcomes[incident.app].error)},
+        "errors": {incident.name: error for incident in injected if (error := outcomes[incident.app].error)},
         "left_out": [app for app, outcome in outcomes.items() if outcome.error],
         "before": before,
     }
 
 
-def _plant(lab: RunningLab, api: Api, incident: Incident) -> _Outcome:
+def _inject_incident(lab: RunningLab, api: Api, incident: Incident) -> _Outcome:
     with _BUILDING:
         if error := lab.build(incident):
             return _Outcome(error)
@@ -86,15 +88,15 @@ def _plant(lab: RunningLab, api: Api, incident: Incident) -> _Outcome:
     try:
         before = {
             f"{version}/{plural}": api.list(plural, f"{version}/namespaces/{incident.app}/{plural}")
-            for version, plural in _HELD
+            for version, plural in _BASELINE_KINDS
         }
-    except CannotObserve as unseen:
-        return _Outcome(f"healthy: {unseen}")
-    began = time.monotonic()
+    except CannotObserve as failure:
+        return _Outcome(f"healthy: {failure}")
+    start_time = time.monotonic()
     if error := lab.disturb(incident):
         return _Outcome(error)
     return _Outcome(
-        "", max(began + _AFTER_INJECTION_SECONDS, time.monotonic() + _AFTER_WITNESS_SECONDS), before
+        "", max(start_time + _AFTER_INJECTION_SECONDS, time.monotonic() + _AFTER_WITNESS_SECONDS), before
     )
 
 

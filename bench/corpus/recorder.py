@@ -30,7 +30,7 @@ _SKIPPED_GROUPS = frozenset({"events.k8s.io", "metrics.k8s.io"})
 _SUBJECT_LINES = 5000
 _PLATFORM_LINES = 400
 _LOG_BYTES = 1_000_000
-_AT_ONCE = 12
+_MAX_CONCURRENCY = 12
 
 
 def record(
@@ -59,8 +59,8 @@ def undisguised(
     logs: dict[str, str] = {}
     refusals = dict(recording.refusals)
 
-    def read(place: tuple[str, str, str, bool]) -> None:
-        namespace, pod, container, previous = place
+    def read(log_source: tuple[str, str, str, bool]) -> None:
+        namespace, pod, container, previous = log_source
         query = {
             "container": container,
             "previous": str(previous).lower(),
@@ -75,8 +75,8 @@ def undisguised(
         else:
             logs[key] = "".join(lines(text[-_LOG_BYTES:])[1:]) if len(text) > _LOG_BYTES else text
 
-    with ThreadPoolExecutor(_AT_ONCE) as pool:
-        list(pool.map(read, _containers(recording.lists[PODS])))
+    with ThreadPoolExecutor(_MAX_CONCURRENCY) as pool:
+        list(pool.map(read, _list_log_sources(recording.lists[PODS])))
     return replace(recording, logs=dict(sorted(logs.items())), refusals=refusals).without(without)
 
 
@@ -89,7 +89,7 @@ def objects(api: Api) -> Recording:
     def listed(path: str) -> urllib3.BaseHTTPResponse:
         return _get(api, f"{path}?fieldSelector=type%3DWarning" if path == _EVENTS else path)
 
-    with ThreadPoolExecutor(_AT_ONCE) as pool:
+    with ThreadPoolExecutor(_MAX_CONCURRENCY) as pool:
         replies = dict(zip(paths, pool.map(listed, paths), strict=True))
     # List pods last, so that their statuses match the logs that are read next.
     replies[PODS] = listed(PODS)
@@ -137,7 +137,7 @@ def _drop_bulk(recording: Recording) -> None:
         item["metadata"].pop("managedFields", None)
 
 
-def _containers(pods: list[JsonObject]) -> Iterator[tuple[str, str, str, bool]]:
+def _list_log_sources(pods: list[JsonObject]) -> Iterator[tuple[str, str, str, bool]]:
     """Yield namespace, pod, container and whether its previous run; first those that may soon start again."""
     statuses = [
         (pod["metadata"], status)

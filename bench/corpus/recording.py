@@ -51,19 +51,19 @@ class Recording:
         """
         if not namespaces:
             return self
-        named = re.compile("|".join(map(re.escape, namespaces))).search
+        mentions_namespace = re.compile("|".join(map(re.escape, namespaces))).search
         return replace(
             self,
             lists={
-                path: [item for item in items if not named(_belongs_to(item))]
+                path: [item for item in items if not mentions_namespace(_join_referenced_names(item))]
                 for path, items in self.lists.items()
             },
             logs={
-                key: "".join(line for line in lines(log) if not named(line))
+                key: "".join(line for line in lines(log) if not mentions_namespace(line))
                 for key, log in self.logs.items()
-                if not named(key)
+                if not mentions_namespace(key)
             },
-            refusals={key: refusal for key, refusal in self.refusals.items() if not named(key)},
+            refusals={key: refusal for key, refusal in self.refusals.items() if not mentions_namespace(key)},
         )
 
     def namespaces(self) -> list[str]:
@@ -81,9 +81,11 @@ def lines(log: str) -> list[str]:
     return re.findall(r"[^\n]*\n|[^\n]+", log)
 
 
-def _belongs_to(item: JsonObject) -> str:
-    places = (part(item, "metadata"), part(item, "involvedObject"), part(item, "spec", "claimRef"))
-    return " ".join(f"{place.get('namespace', '')} {place.get('name', '')}" for place in places)
+def _join_referenced_names(item: JsonObject) -> str:
+    references = (part(item, "metadata"), part(item, "involvedObject"), part(item, "spec", "claimRef"))
+    return " ".join(
+        f"{reference.get('namespace', '')} {reference.get('name', '')}" for reference in references
+    )
 
 
 def to_json(recording: Recording) -> str:

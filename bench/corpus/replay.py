@@ -25,7 +25,7 @@ _PATH = re.compile(
 )
 # 2030-01-02T03:04:05.123456789Z, and a space
 _STAMP = re.compile(r"(\d{4}-\d\d-\d\dT\S+) ")
-_Answer = tuple[int, bytes]
+_Response = tuple[int, bytes]
 
 
 class NotRecorded(Exception):
@@ -58,59 +58,59 @@ class RecordedApi(Api):
         """Answer as the recorded server would have. Raises NotRecorded."""
         path, _, query = path.partition("?")
         options = dict(parse_qsl(query))
-        place = _PATH.fullmatch(path)
+        route = _PATH.fullmatch(path)
         if method == "GET" and path in self._recording.documents:
-            status, data = _json(self._recording.documents[path])
-        elif method != "GET" or not place or "labelSelector" in options:
+            status, data = _json_response(self._recording.documents[path])
+        elif method != "GET" or not route or "labelSelector" in options:
             raise NotRecorded(f"{method} {path}?{query}, for {what}")
-        elif place["log"]:
-            status, data = self._log(place["namespace"], place["name"], options)
+        elif route["log"]:
+            status, data = self._serve_log(route["namespace"], route["name"], options)
         else:
-            status, data = self._objects(place, options, (extra or {}).get("Accept", ""))
+            status, data = self._serve_objects(route, options, (extra or {}).get("Accept", ""))
         return urllib3.HTTPResponse(io.BytesIO(data), status=status, headers={"Date": self._recording.taken})
 
-    def _objects(self, place: re.Match[str], options: Mapping[str, str], accept: str) -> _Answer:
-        path = f"{place['version']}/{place['plural']}"
+    def _serve_objects(self, route: re.Match[str], options: Mapping[str, str], accept: str) -> _Response:
+        path = f"{route['version']}/{route['plural']}"
         if path not in self._recording.lists:
-            return self._refusal(
+            return self._serve_error(
                 path, HTTPStatus.NOT_FOUND, "the server could not find the requested resource"
             )
         items = [
             item
             for item in self._recording.lists[path]
-            if place["namespace"] in {None, item["metadata"].get("namespace")}
-            and place["name"] in {None, item["metadata"]["name"]}
-            and _selected(item, options.get("fieldSelector", ""))
+            if route["namespace"] in {None, item["metadata"].get("namespace")}
+            and route["name"] in {None, item["metadata"]["name"]}
+            and _matches_selector(item, options.get("fieldSelector", ""))
         ]
         if "as=Table" in accept:
             cells = ([item["metadata"]["name"], item.get("type"), len(part(item, "data"))] for item in items)
-            return _json({"kind": "Table", "rows": [{"cells": row} for row in cells]})
+            return _json_response({"kind": "Table", "rows": [{"cells": row} for row in cells]})
         if "as=PartialObjectMetadata" in accept:
             items = [{"metadata": item["metadata"]} for item in items]
-        if not place["name"]:
-            return _json({"metadata": {}, "items": items})
-        missing = f'{place["plural"]} "{place["name"]}" not found'
-        return _json(items[0]) if items else _status(HTTPStatus.NOT_FOUND, missing)
+        if not route["name"]:
+            return _json_response({"metadata": {}, "items": items})
+        missing = f'{route["plural"]} "{route["name"]}" not found'
+        return _json_response(items[0]) if items else _error_response(HTTPStatus.NOT_FOUND, missing)
 
-    def _log(self, namespace: str, pod: str, options: Mapping[str, str]) -> _Answer:
+    def _serve_log(self, namespace: str, pod: str, options: Mapping[str, str]) -> _Response:
         container, previous = options.get("container", ""), options.get("previous") == "true"
         key = log_key(namespace, pod, container, previous=previous)
         if key not in self._recording.logs:
             missing = f'{"previous terminated " * previous}container "{container}" in pod "{pod}" not found'
-            return self._refusal(key, HTTPStatus.BAD_REQUEST, missing)
+            return self._serve_error(key, HTTPStatus.BAD_REQUEST, missing)
         # In the kubelet's order: the tail, then the time, then the bytes.
-        chosen = lines(self._recording.logs[key])
+        log_lines = lines(self._recording.logs[key])
         if "tailLines" in options:
-            chosen = chosen[max(len(chosen) - int(options["tailLines"]), 0) :]
+            log_lines = log_lines[max(len(log_lines) - int(options["tailLines"]), 0) :]
         if since := self._since(options):
-            chosen = [
+            log_lines = [
                 line
-                for line in chosen
+                for line in log_lines
                 if not (stamp := _STAMP.match(line)) or datetime.fromisoformat(stamp[1]) >= since
             ]
         if options.get("timestamps") != "true":
-            chosen = [line[stamp.end() :] if (stamp := _STAMP.match(line)) else line for line in chosen]
-        data = "".join(chosen).encode()
+            log_lines = [line[stamp.end() :] if (stamp := _STAMP.match(line)) else line for line in log_lines]
+        data = "".join(log_lines).encode()
         return HTTPStatus.OK, data[: int(options.get("limitBytes", len(data)))]
 
     def _since(self, options: Mapping[str, str]) -> datetime | None:
@@ -120,13 +120,13 @@ class RecordedApi(Api):
             )
         return datetime.fromisoformat(options["sinceTime"]) if "sinceTime" in options else None
 
-    def _refusal(self, key: str, status: HTTPStatus, message: str) -> _Answer:
+    def _serve_error(self, key: str, status: HTTPStatus, message: str) -> _Response:
         if recorded := self._recording.refusals.get(key):
             return recorded[0], recorded[1].encode()
-        return _status(status, message)
+        return _error_response(status, message)
 
 
-def _selected(item: JsonObject, selector: str) -> bool:
+def _matches_selector(item: JsonObject, selector: str) -> bool:
     for term in filter(None, selector.split(",")):
         path, operator, value = re.split(r"(!=|==?)", term, maxsplit=1)
         *parents, key = path.split(".")
@@ -135,11 +135,11 @@ def _selected(item: JsonObject, selector: str) -> bool:
     return True
 
 
-def _json(document: JsonObject) -> _Answer:
+def _json_response(document: JsonObject) -> _Response:
     return HTTPStatus.OK, json.dumps(document).encode()
 
 
-def _status(status: HTTPStatus, message: str) -> _Answer:
+def _error_response(status: HTTPStatus, message: str) -> _Response:
     document = {
         "kind": "Status",
         "reason": status.phrase.replace(" ", ""),

@@ -48,19 +48,19 @@ def of_incidents(recording: Recording, judge: Judge) -> Iterator[Result]:
     """Yield the result of each incident. Each group is replayed alone, to stay within the limits on logs."""
     groups: list[dict[str, str]] = recording.notes["groups"]
     for group in groups:
-        alone = recording.without([app for other in groups if other is not group for app in other])
-        planted = [_incident(name).named(app, recording.notes["domain"]) for app, name in group.items()]
-        statements = [*judge(alone), *_losses(alone, group)]
-        for incident in planted:
+        group_recording = recording.without([app for other in groups if other is not group for app in other])
+        injected = [_get_incident(name).named(app, recording.notes["domain"]) for app, name in group.items()]
+        statements = [*judge(group_recording), *_find_losses(group_recording, group)]
+        for incident in injected:
             if incident.name != incidents.BYSTANDER.name:
-                yield _result(incident, planted, statements)
+                yield _score_incident(incident, injected, statements)
 
 
-def _incident(name: str) -> Incident:
+def _get_incident(name: str) -> Incident:
     return incidents.BYSTANDER if name == incidents.BYSTANDER.name else incidents.by_name()[name]
 
 
-def _losses(recording: Recording, group: dict[str, str]) -> list[Statement]:
+def _find_losses(recording: Recording, group: dict[str, str]) -> list[Statement]:
     """Return what `LOSSES` reports to an owner who has accepted the applications while they worked."""
     before = {
         path: [item for item in items if item["metadata"]["namespace"] in group]
@@ -71,18 +71,20 @@ def _losses(recording: Recording, group: dict[str, str]) -> list[Statement]:
     return [Statement(finding, LOSSES, is_problem=True) for finding in holdings.losses(accepted, present)]
 
 
-def _result(incident: Incident, planted: Sequence[Incident], statements: Sequence[Statement]) -> Result:
+def _score_incident(
+    incident: Incident, injected: Sequence[Incident], statements: Sequence[Statement]
+) -> Result:
     def score(*chosen: Statement) -> scoring.Score:
         causes = [_as_cause(statement.finding) for statement in chosen]
         scenario = {"id": "", "verdict": "fail", "reason": "", "expected": "", "diagnosis": causes}
-        return scoring.score(incident, planted, [{"scenarios": [scenario]}])
+        return scoring.score(incident, injected, [{"scenarios": [scenario]}])
 
-    whole = score(*statements)
-    if whole.cause != "right":
-        return Result(incident, whole.cause, frozenset(), whole.said)
+    overall = score(*statements)
+    if overall.cause != "right":
+        return Result(incident, overall.cause, frozenset(), overall.said)
     right = [statement for statement in statements if score(statement).cause == "right"]
     outcome = "problem" if any(statement.is_problem for statement in right) else "warning"
-    return Result(incident, outcome, frozenset(statement.rule for statement in right), whole.said)
+    return Result(incident, outcome, frozenset(statement.rule for statement in right), overall.said)
 
 
 def _as_cause(finding: Finding) -> scoring.Document:

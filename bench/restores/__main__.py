@@ -25,25 +25,27 @@ Made = TypeVar("Made")
 _STORIES = {"CloudNativePG": postgres.STORIES, "Velero": velero.STORIES, "K8up": k8up.STORIES}
 
 
-def _at_once(what: str, stories: Sequence[Story], step: Callable[[Story], Made]) -> list[Made]:
-    began = time.monotonic()
+def _run_in_parallel(action: str, stories: Sequence[Story], step: Callable[[Story], Made]) -> list[Made]:
+    start_time = time.monotonic()
 
     def reporting(story: Story) -> Made:
         try:
-            made = step(story)
+            outcome = step(story)
         except Failed as error:
             print(f"{story.name}: {error}", file=sys.stderr, flush=True)
             raise
-        print(f"{what} after {time.monotonic() - began:.0f} s: {story.name}", flush=True)
-        return made
+        print(f"{action} after {time.monotonic() - start_time:.0f} s: {story.name}", flush=True)
+        return outcome
 
     with ThreadPoolExecutor(len(stories)) as pool:
         return list(pool.map(reporting, stories))
 
 
-def _play(lab: site.Site, seed: int) -> list[Story]:
+def _run_stories(lab: site.Site, seed: int) -> list[Story]:
     tales: dict[Story, Tale] = {
-        Story(lab, tool, tale.__name__, seed): tale for tool, own in _STORIES.items() for tale in own
+        Story(lab, tool, tale.__name__, seed): tale
+        for tool, tool_tales in _STORIES.items()
+        for tale in tool_tales
     }
 
     def tell(story: Story) -> None:
@@ -51,19 +53,19 @@ def _play(lab: site.Site, seed: int) -> list[Story]:
         tales[story](story)
 
     velero.add_location(lab)
-    _at_once("backed up", [*tales], tell)
+    _run_in_parallel("backed up", [*tales], tell)
     return [*tales]
 
 
 def _take_snapshot(workstation: Path, file: Path) -> None:
     file.unlink(missing_ok=True)
     argv = [workstation, sys.executable, "-m", "clusterspec", "snapshot", file]
-    done = subprocess.run(argv, capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise Failed(f"`clusterspec snapshot` has failed: {done.stdout}{done.stderr}")
+    process = subprocess.run(argv, capture_output=True, text=True, check=False)
+    if process.returncode:
+        raise Failed(f"`clusterspec snapshot` has failed: {process.stdout}{process.stderr}")
 
 
-def _judged(story: Story) -> list[Result]:
+def _restore_story(story: Story) -> list[Result]:
     cases = [*story.cases.values()]
     verdicts = judge.JUDGES[story.tool](story.site, story.name, cases)
     return [
@@ -73,43 +75,45 @@ def _judged(story: Story) -> list[Result]:
     ]
 
 
-def _measure(given: argparse.Namespace) -> None:
+def _measure(args: argparse.Namespace) -> None:
     workstation = HOME / lab_name() / "workstation"
     if not workstation.exists():
         raise Failed("no lab is running; start one with `clusterspec lab up --variant=backups`")
-    given.out.mkdir(parents=True, exist_ok=True)
-    (given.out / results.VERDICTS).unlink(missing_ok=True)
+    args.out.mkdir(parents=True, exist_ok=True)
+    (args.out / results.VERDICTS).unlink(missing_ok=True)
     with kubectl.connected(workstation) as cluster:
         site.clear(cluster)
         try:
-            stories = _play(site.prepare(cluster), given.seed)
+            stories = _run_stories(site.prepare(cluster), args.seed)
             # Take the snapshot first, so that the restores cannot influence the verdicts.
-            _take_snapshot(workstation, given.out / results.SNAPSHOT)
-            judged = _at_once("restored", stories, _judged)
-            results.save(given.out, (result for own in judged for result in own))
+            _take_snapshot(workstation, args.out / results.SNAPSHOT)
+            restored = _run_in_parallel("restored", stories, _restore_story)
+            results.save(args.out, (result for story_results in restored for result in story_results))
         finally:
-            if not given.keep:
+            if not args.keep:
                 site.clear(cluster)
 
 
 def main() -> int:
     """Run the benchmark and return the exit status."""
     parser = argparse.ArgumentParser(prog="python -m bench.restores", description=__doc__)
-    parser.add_argument("--seed", type=int, default=1, help="random seed for names, markers and the PVCs of each pod")
+    parser.add_argument(
+        "--seed", type=int, default=1, help="random seed for names, markers and the PVCs of each pod"
+    )
     parser.add_argument("--out", type=Path, default=results.OUT, help="the folder for snapshot and verdicts")
     parser.add_argument("--score", action="store_true", help="only score that folder again; needs no lab")
     parser.add_argument("--record", action="store_true", help="renew the recording that the quick tests read")
     parser.add_argument("--keep", action="store_true", help="leave the originals, until the next run")
-    given = parser.parse_args()
+    args = parser.parse_args()
     try:
-        if not given.score:
-            _measure(given)
-        elif not (given.out / results.VERDICTS).exists():
-            parser.error(f"{given.out} has no finished run")
-        score = results.score(given.out)
+        if not args.score:
+            _measure(args)
+        elif not (args.out / results.VERDICTS).exists():
+            parser.error(f"{args.out} has no finished run")
+        score = results.score(args.out)
         print(*score.lines(), sep="\n")
-        if given.record:
-            results.record(given.out)
+        if args.record:
+            results.record(args.out)
     except Failed as error:
         print(error, file=sys.stderr)
         return 2

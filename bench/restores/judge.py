@@ -38,10 +38,10 @@ class Verdict:
     how: str
 
 
-def _read(site: Site, namespace: str, cases: Sequence[Case]) -> set[str]:
+def _read_markers(site: Site, namespace: str, cases: Sequence[Case]) -> set[str]:
     """Return the names of the cases whose PVC in this namespace has all its marker files."""
     claims = site.kubectl.list("persistentvolumeclaims", namespace)
-    bound = {name_of(each) for each in claims if at(each, "status.phase") == "Bound"}
+    bound = {name_of(pvc) for pvc in claims if at(pvc, "status.phase") == "Bound"}
     names = [case.name for case in cases if case.name in bound]
     script = "grep -rs '' /claims || true"
     lines = site.run(namespace, names, script).splitlines() if names else []
@@ -62,7 +62,7 @@ def of_velero(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdic
         if missing := [case for case in cases if not verdicts[case.name].returned]:
             target = f"{source}-copy-{number}"
             phase = _restore_by_velero(site, story, name_of(backup), source, target)
-            returned = _read(site, target, missing)
+            returned = _read_markers(site, target, missing)
             verdicts |= {case.name: Verdict(case.name in returned, f"Restore {phase}") for case in missing}
             site.kubectl.delete("namespaces", "", target)
     return verdicts
@@ -91,7 +91,7 @@ def _restore_by_velero(site: Site, story: str, backup: str, source: str, target:
     return wait(f"the Restore {target} has ended", end)
 
 
-def _with_secrets(site: Site, story: str, source: str, *names: str) -> str:
+def _create_target_namespace(site: Site, story: str, source: str, *names: str) -> str:
     """Return an empty namespace that has these Secrets of the source."""
     target = f"{source}-copy"
     site.namespace(target, story)
@@ -104,15 +104,17 @@ def _with_secrets(site: Site, story: str, source: str, *names: str) -> str:
 def of_k8up(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
     """Restore the newest Snapshot of each PVC."""
     source = cases[0].namespace
-    snapshots = sorted(site.kubectl.list("snapshots", source), key=lambda item: at(item, "spec.date"))
+    snapshots = sorted(site.kubectl.list("snapshots", source), key=lambda manifest: at(manifest, "spec.date"))
     newest = {
-        path.removeprefix("/data/"): item["spec"] for item in snapshots for path in item["spec"]["paths"]
+        path.removeprefix("/data/"): manifest["spec"]
+        for manifest in snapshots
+        for path in manifest["spec"]["paths"]
     }
     copied = [case for case in cases if case.name in newest]
     verdicts = {case.name: Verdict(returned=False, how="there is no Snapshot") for case in cases}
     if not copied:
         return verdicts
-    target = _with_secrets(site, story, source, KEYS, k8up.PASSWORD)
+    target = _create_target_namespace(site, story, source, KEYS, k8up.PASSWORD)
     for case in copied:
         site.kubectl.create("persistentvolumeclaims", target, claim(case.name))
     for case in copied:
@@ -123,10 +125,10 @@ def of_k8up(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]
             "podSecurityContext": {"runAsUser": 0},
             "successfulJobsHistoryLimit": len(copied),
         }
-        item = {"kind": "Restore", "metadata": {"name": case.name}, "spec": spec}
-        site.kubectl.create("restores.k8up", target, item)
-    ends = {case.name: _end_of_job(site, target, f"restore-{case.name}") for case in copied}
-    returned = _read(site, target, copied)
+        manifest = {"kind": "Restore", "metadata": {"name": case.name}, "spec": spec}
+        site.kubectl.create("restores.k8up", target, manifest)
+    ends = {case.name: _wait_for_job(site, target, f"restore-{case.name}") for case in copied}
+    returned = _read_markers(site, target, copied)
     site.kubectl.delete("namespaces", "", target)
     return verdicts | {name: Verdict(name in returned, f"Restore {end}") for name, end in ends.items()}
 
@@ -138,7 +140,7 @@ def _backend_of(repository: str) -> Object:
     return {"repoPasswordSecretRef": password, "local": {"mountPath": repository}}
 
 
-def _end_of_job(site: Site, namespace: str, name: str) -> str:
+def _wait_for_job(site: Site, namespace: str, name: str) -> str:
     def end() -> str | None:
         job = site.kubectl.get("jobs", namespace, name)
         pods = site.kubectl.list("pods", namespace, f"job-name={name}")
@@ -149,10 +151,11 @@ def _end_of_job(site: Site, namespace: str, name: str) -> str:
 
 def _have_failed(pods: Sequence[Object]) -> bool:
     """Return whether a Job's pods have used up their attempts, counting container restarts."""
-    statuses: list[Object] = [each for pod in pods for each in at(pod, "status.containerStatuses") or ()]
+    statuses: list[Object] = [status for pod in pods for status in at(pod, "status.containerStatuses") or ()]
     failed = sum(at(pod, "status.phase") == "Failed" for pod in pods)
     restarts = sum(
-        each["restartCount"] + bool(at(each, "state.waiting") and each["lastState"]) for each in statuses
+        status["restartCount"] + bool(at(status, "state.waiting") and status["lastState"])
+        for status in statuses
     )
     return failed + restarts >= _ATTEMPTS
 
@@ -160,7 +163,7 @@ def _have_failed(pods: Sequence[Object]) -> bool:
 def of_postgres(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
     """Recover a new Cluster from the store, whatever the Backups say."""
     (case,) = cases
-    target = _with_secrets(site, story, case.namespace, KEYS)
+    target = _create_target_namespace(site, story, case.namespace, KEYS)
     store = at(site.kubectl.get("objectstores", case.namespace, postgres.STORE), "spec")
     site.kubectl.create(
         "objectstores", target, {"kind": "ObjectStore", "metadata": {"name": postgres.STORE}, "spec": store}
@@ -178,10 +181,10 @@ def of_postgres(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verd
     def end() -> Verdict | None:
         if is_true(site.kubectl.get("clusters", target, case.name), "Ready"):
             tables = postgres.sql(site.kubectl, target, case.name, "select tablename from pg_tables").split()
-            said = (
+            restored_marker = (
                 "marker" in tables and postgres.sql(site.kubectl, target, case.name, "table marker").strip()
             )
-            return Verdict(said == case.marker, "recovery succeeded")
+            return Verdict(restored_marker == case.marker, "recovery succeeded")
         has_failed = _have_failed(site.kubectl.list("pods", target, "cnpg.io/jobRole"))
         return Verdict(returned=False, how="recovery failed") if has_failed else None
 

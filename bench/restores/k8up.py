@@ -10,9 +10,9 @@ from bench.restores.story import Story, Tale, nightly
 
 PASSWORD = "repository"  # noqa: S105
 """The name of the Secret with the key `password`."""
-_WISH, _ARGUMENTS = "k8up.io/backup", "k8up.io/backup-restic-args"
+_BACKUP_ANNOTATION, _ARGUMENTS = "k8up.io/backup", "k8up.io/backup-restic-args"
 _SCHEDULE = "nightly"
-_USER_OF_ITS_IMAGE = 65532
+_IMAGE_UID = 65532
 
 
 def backend(url: str, bucket: str) -> Object:
@@ -27,11 +27,11 @@ def backend(url: str, bucket: str) -> Object:
     }
 
 
-def _runs(story: Story) -> list[Object]:
+def _list_backups(story: Story) -> list[Object]:
     return story.kubectl.list("backups.k8up", story.namespace)
 
 
-def _change(story: Story, **spec: object) -> None:
+def _patch_schedule(story: Story, **spec: object) -> None:
     story.kubectl.patch("schedules.k8up", story.namespace, _SCHEDULE, {"spec": spec})
 
 
@@ -42,21 +42,21 @@ def _back_up(story: Story, store: Object | None = None, **backup: object) -> Non
     story.site.secret(story.namespace, PASSWORD, {"password": uuid4().hex})
     spec = {
         "backend": store or backend(story.site.url, story.site.path(story.name)),
-        "podSecurityContext": {"runAsUser": _USER_OF_ITS_IMAGE},
+        "podSecurityContext": {"runAsUser": _IMAGE_UID},
         "backup": {"schedule": "@every 30s", **backup},
     }
-    item = {"kind": "Schedule", "metadata": {"name": _SCHEDULE}, "spec": spec}
-    story.kubectl.create("schedules.k8up", story.namespace, item)
-    wait(f"{story.namespace} has started a run", lambda: _runs(story), every=1)
-    _change(story, backup={"schedule": nightly()})
+    schedule = {"kind": "Schedule", "metadata": {"name": _SCHEDULE}, "spec": spec}
+    story.kubectl.create("schedules.k8up", story.namespace, schedule)
+    wait(f"{story.namespace} has started a run", lambda: _list_backups(story), every=1)
+    _patch_schedule(story, backup={"schedule": nightly()})
     wait(
         f"the run of {story.namespace} has ended",
-        lambda: all(is_true(run, "Completed") for run in _runs(story)),
+        lambda: all(is_true(run, "Completed") for run in _list_backups(story)),
     )
 
 
-def _annotate(story: Story, claim: str, wish: str) -> None:
-    change = {"metadata": {"annotations": {_WISH: wish}}}
+def _annotate(story: Story, claim: str, value: str) -> None:
+    change = {"metadata": {"annotations": {_BACKUP_ANNOTATION: value}}}
     story.kubectl.patch("persistentvolumeclaims", story.namespace, claim, change)
 
 
@@ -64,8 +64,10 @@ def plain(story: Story) -> None:
     """Back up all PVCs of a namespace."""
     for claims in story.ordinary(8):
         story.application(claims)
-    story.claim("excluded by its annotation", annotations={_WISH: "false"})
-    story.claim("annotated with a word that Go does not take for true", annotations={_WISH: "yes"})
+    story.claim("excluded by its annotation", annotations={_BACKUP_ANNOTATION: "false"})
+    story.claim(
+        "annotated with a word that Go does not take for true", annotations={_BACKUP_ANNOTATION: "yes"}
+    )
     story.claim("with arguments that are no JSON", annotations={_ARGUMENTS: "--exclude cache"})
     story.claim("with files that only root can read", then="chmod -R go= documents")
     _back_up(story)
@@ -85,8 +87,8 @@ def workloads(story: Story) -> None:
 
 def changes(story: Story) -> None:
     """Change PVCs after the backup."""
-    story.claim("annotated before the run", annotations={_WISH: "true"})
-    late = story.claim("annotated after the run", annotations={_WISH: "false"})
+    story.claim("annotated before the run", annotations={_BACKUP_ANNOTATION: "true"})
+    late = story.claim("annotated after the run", annotations={_BACKUP_ANNOTATION: "false"})
     dropped = story.claim("excluded after the run")
     renewed = story.claim("made anew after the run")
     application = story.application([renewed])
@@ -100,12 +102,12 @@ def changes(story: Story) -> None:
 
 def selector(story: Story) -> None:
     """Back up only labelled PVCs, then delete the Jobs."""
-    chosen = {"backup": "yes"}
-    story.claim("selected, and its Job deleted", labels=chosen)
+    labels = {"backup": "yes"}
+    story.claim("selected, and its Job deleted", labels=labels)
     story.claim("not selected")
     late = story.claim("labelled after the run, whose Job was deleted")
-    _back_up(story, labelSelectors=[{"matchLabels": chosen}])
-    story.kubectl.patch("persistentvolumeclaims", story.namespace, late, {"metadata": {"labels": chosen}})
+    _back_up(story, labelSelectors=[{"matchLabels": labels}])
+    story.kubectl.patch("persistentvolumeclaims", story.namespace, late, {"metadata": {"labels": labels}})
     for job in story.kubectl.list("jobs", story.namespace):
         story.site.remove("jobs", story.namespace, name_of(job))
 
@@ -114,7 +116,7 @@ def no_history(story: Story) -> None:
     """K8up keeps no Backup that has succeeded."""
     story.claim("of a schedule that keeps no history")
     _back_up(story, successfulJobsHistoryLimit=0)
-    wait(f"the run of {story.namespace} is tidied away", lambda: not _runs(story))
+    wait(f"the run of {story.namespace} is tidied away", lambda: not _list_backups(story))
 
 
 def subfolder(story: Story) -> None:
@@ -154,7 +156,7 @@ def new_store(story: Story) -> None:
     """Switch to a new repository after the backup, keeping the old one."""
     story.claim("of a schedule that got another store after the run")
     _back_up(story)
-    _change(story, backend={"s3": {"bucket": story.site.path(f"{story.name}-2")}})
+    _patch_schedule(story, backend={"s3": {"bucket": story.site.path(f"{story.name}-2")}})
 
 
 STORIES: tuple[Tale, ...] = (

@@ -42,11 +42,11 @@ class Failed(Exception):
 def wait(what: str, observe: Callable[[], Seen | None], every: float = 3) -> Seen:
     """Return the first observation that is true."""
     deadline = time.monotonic() + PATIENCE_SECONDS
-    while not (seen := observe()):
+    while not (observation := observe()):
         if time.monotonic() > deadline:
             raise Failed(f"timed out after {PATIENCE_SECONDS} s waiting until {what}")
         time.sleep(every)
-    return seen
+    return observation
 
 
 def at(item: Object | None, path: str) -> Any:
@@ -65,7 +65,7 @@ def name_of(item: Object) -> str:
 def is_true(item: Object | None, condition: str) -> bool:
     """Return whether an object has this condition with status True."""
     conditions: list[Object] = at(item, "status.conditions") or []
-    return any((each["type"], each["status"]) == (condition, "True") for each in conditions)
+    return any((entry["type"], entry["status"]) == (condition, "True") for entry in conditions)
 
 
 class Kubectl:
@@ -76,24 +76,24 @@ class Kubectl:
 
     def get(self, resource: str, namespace: str, name: str) -> Object | None:
         """Return an object; None if there is none."""
-        answer = self._request("GET", _path(resource, namespace, name))
-        return json.loads(answer) if answer else None
+        body = self._request("GET", _path(resource, namespace, name))
+        return json.loads(body) if body else None
 
     def list(self, resource: str, namespace: str, selector: str = "") -> list[Object]:
         """Return the objects with these labels, the oldest first."""
-        answer = self._request(
-            "GET", f"{_path(resource, namespace)}?{urlencode({'labelSelector': selector})}"
-        )
-        if not answer:
+        body = self._request("GET", f"{_path(resource, namespace)}?{urlencode({'labelSelector': selector})}")
+        if not body:
             raise Failed(f"the cluster has no {resource}: it is not the variant backups")
-        return sorted(json.loads(answer)["items"], key=lambda item: item["metadata"]["creationTimestamp"])
+        return sorted(json.loads(body)["items"], key=lambda item: item["metadata"]["creationTimestamp"])
 
     def create(self, resource: str, namespace: str, item: Object) -> None:
         """Create an object, which needs no apiVersion."""
         if not self._request(
             "POST", _path(resource, namespace), {"apiVersion": _VERSION_OF[resource], **item}
         ):
-            raise Failed(f"cannot create {resource} in {namespace}: the namespace or resource type does not exist")
+            raise Failed(
+                f"cannot create {resource} in {namespace}: the namespace or resource type does not exist"
+            )
 
     def patch(self, resource: str, namespace: str, name: str, change: Object) -> None:
         """Merge a change into an object."""
@@ -110,12 +110,12 @@ class Kubectl:
     def execute(self, namespace: str, pod: str, container: str, *command: str) -> str:
         """Return what a command prints in a container."""
         words = ("kubectl", "exec", f"--namespace={namespace}", pod, f"--container={container}", "--")
-        done = subprocess.run(
+        process = subprocess.run(
             [self.workstation, *words, *command], capture_output=True, text=True, check=False
         )
-        if done.returncode:
-            raise Failed(f"{command[0]} has failed in {namespace}/{pod}: {done.stderr.strip()}")
-        return done.stdout
+        if process.returncode:
+            raise Failed(f"{command[0]} has failed in {namespace}/{pod}: {process.stderr.strip()}")
+        return process.stdout
 
     def _request(self, method: str, path: str, body: Object | None = None) -> str:
         """Send a request and return the body, or "" for HTTP 404."""

@@ -29,7 +29,7 @@ def sql(kubectl: Kubectl, namespace: str, database: str, statement: str) -> str:
     return kubectl.execute(namespace, f"{database}-1", "postgres", "psql", "-qAt", "app", "-c", statement)
 
 
-def _database(story: Story, state: str, *, archives: bool = True, **metadata: Object) -> str:
+def _create_database(story: Story, state: str, *, archives: bool = True, **metadata: Object) -> str:
     case, namespace = story.case(state), story.namespace
     story.site.secret(namespace, KEYS, story.site.keys)
     configuration = {
@@ -44,9 +44,9 @@ def _database(story: Story, state: str, *, archives: bool = True, **metadata: Ob
     store = {"kind": "ObjectStore", "metadata": {"name": STORE}, "spec": {"configuration": configuration}}
     story.kubectl.create("objectstores", namespace, store)
     plugin = {"name": PLUGIN, "isWALArchiver": archives, "parameters": {"barmanObjectName": STORE}}
-    item = cluster(story.site, case.name, plugins=[plugin], bootstrap={"initdb": {"walSegmentSize": 1}})
-    item["metadata"] |= metadata
-    story.kubectl.create("clusters", namespace, item)
+    manifest = cluster(story.site, case.name, plugins=[plugin], bootstrap={"initdb": {"walSegmentSize": 1}})
+    manifest["metadata"] |= metadata
+    story.kubectl.create("clusters", namespace, manifest)
     wait(
         f"{namespace} is ready", lambda: is_true(story.kubectl.get("clusters", namespace, case.name), "Ready")
     )
@@ -58,8 +58,8 @@ def _back_up(story: Story, database: str, *, by_plugin: bool = True) -> None:
     spec: Object = {"schedule": f"0 {nightly()}", "immediate": True, "cluster": {"name": database}}
     if by_plugin:
         spec |= {"method": "plugin", "pluginConfiguration": {"name": PLUGIN}}
-    item = {"kind": "ScheduledBackup", "metadata": {"name": "nightly"}, "spec": spec}
-    story.kubectl.create("scheduledbackups", story.namespace, item)
+    manifest = {"kind": "ScheduledBackup", "metadata": {"name": "nightly"}, "spec": spec}
+    story.kubectl.create("scheduledbackups", story.namespace, manifest)
 
     def has_ended() -> bool:
         runs = story.kubectl.list("backups.cnpg", story.namespace)
@@ -78,23 +78,23 @@ def _back_up(story: Story, database: str, *, by_plugin: bool = True) -> None:
 
 def plain(story: Story) -> None:
     """Back up as the plugin's documentation describes."""
-    _back_up(story, _database(story, "ordinary"))
+    _back_up(story, _create_database(story, "ordinary"))
 
 
 def no_archiver(story: Story) -> None:
     """Back up without enabling `isWALArchiver`."""
-    _back_up(story, _database(story, "whose plugin is not named as the archiver", archives=False))
+    _back_up(story, _create_database(story, "whose plugin is not named as the archiver", archives=False))
 
 
 def no_wal(story: Story) -> None:
     """Back up with WAL archiving disabled."""
     skipping = {"cnpg.io/skipWalArchiving": "enabled"}
-    _back_up(story, _database(story, "that skips the archiving of its WAL", annotations=skipping))
+    _back_up(story, _create_database(story, "that skips the archiving of its WAL", annotations=skipping))
 
 
 def former_method(story: Story) -> None:
     """The database has moved to the plugin, and its schedule has not."""
-    _back_up(story, _database(story, "whose schedule has the built-in method"), by_plugin=False)
+    _back_up(story, _create_database(story, "whose schedule has the built-in method"), by_plugin=False)
 
 
 STORIES: tuple[Tale, ...] = (plain, no_archiver, no_wal, former_method)

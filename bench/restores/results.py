@@ -64,8 +64,8 @@ class Score:
         returned = [(result, row) for result, row in self.pairs if result.returned]
         states = {(result.tool, result.state) for result, _ in returned}
         missed = {(result.tool, result.state) for result, row in returned if row != _GREEN}
-        every = {(result.tool, result.state) for result, _ in self.pairs}
-        yield f"{len(self.pairs)} claims and databases in {len(every)} states"
+        all_states = {(result.tool, result.state) for result, _ in self.pairs}
+        yield f"{len(self.pairs)} claims and databases in {len(all_states)} states"
         yield f"backed up, and the marker does not return: {len(self.false)}"
         yield (
             f"the marker returns, and the row is backed up: {round(self.recall * len(returned))} of "
@@ -81,7 +81,7 @@ def save(folder: Path, results: Iterable[Result]) -> None:
 
 def load(folder: Path) -> list[Result]:
     """Read the saved verdicts."""
-    return [Result(**each) for each in json.loads((folder / VERDICTS).read_text())]
+    return [Result(**fields) for fields in json.loads((folder / VERDICTS).read_text())]
 
 
 def held_against(results: Iterable[Result], states: Mapping[tuple[str, str], str]) -> Score:
@@ -91,13 +91,13 @@ def held_against(results: Iterable[Result], states: Mapping[tuple[str, str], str
 
 def score(folder: Path) -> Score:
     """Compare the saved verdicts with the output of `clusterspec backups` for the saved snapshot."""
-    words = ("backups", "--output=json", f"--snapshot={folder / SNAPSHOT}")
-    done = subprocess.run(
-        [sys.executable, "-m", "clusterspec", *words], capture_output=True, text=True, check=False
+    arguments = ("backups", "--output=json", f"--snapshot={folder / SNAPSHOT}")
+    process = subprocess.run(
+        [sys.executable, "-m", "clusterspec", *arguments], capture_output=True, text=True, check=False
     )
-    rows: list[Object] | None = json.loads(done.stdout or "{}").get("data")
+    rows: list[Object] | None = json.loads(process.stdout or "{}").get("data")
     if rows is None:
-        raise Failed(f"`clusterspec backups` has printed no table: {done.stdout}{done.stderr}")
+        raise Failed(f"`clusterspec backups` has printed no table: {process.stdout}{process.stderr}")
     return held_against(load(folder), {(row["namespace"], row["name"]): row["state"] for row in rows})
 
 

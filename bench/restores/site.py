@@ -46,7 +46,11 @@ class Site:
     def namespace(self, name: str, story: str) -> None:
         """Create a namespace and wait for its default ServiceAccount."""
         self.kubectl.create("namespaces", "", {"kind": "Namespace", "metadata": labelled(name, story)})
-        wait(f"{name} has its ServiceAccount", lambda: self.kubectl.get("serviceaccounts", name, "default"), every=1)
+        wait(
+            f"{name} has its ServiceAccount",
+            lambda: self.kubectl.get("serviceaccounts", name, "default"),
+            every=1,
+        )
 
     def secret(self, namespace: str, name: str, values: dict[str, str]) -> None:
         """Create a Secret."""
@@ -77,11 +81,11 @@ class Site:
             phase = at(self.kubectl.get("pods", namespace, name), "status.phase")
             return phase if phase in {"Succeeded", "Failed"} else None
 
-        phase, printed = wait(f"{namespace}/{name} has ended", end), self.kubectl.log(namespace, name, "main")
+        phase, output = wait(f"{namespace}/{name} has ended", end), self.kubectl.log(namespace, name, "main")
         if phase == "Failed":
-            raise Failed(f"{shlex.quote(script)} has failed in {namespace}: {printed}")
+            raise Failed(f"{shlex.quote(script)} has failed in {namespace}: {output}")
         self.remove("pods", namespace, name)
-        return printed
+        return output
 
     def remove(self, resource: str, namespace: str, name: str) -> None:
         """Delete an object, and wait until it is gone."""
@@ -116,14 +120,14 @@ def prepare(kubectl: Kubectl) -> Site:
         (RETAINED, "local", "Retain"),
         (HOST_PATH, "hostPath", "Delete"),
     ):
-        item = {
+        manifest = {
             "kind": "StorageClass",
             "metadata": {**labelled(name, "all"), "annotations": {"defaultVolumeType": volume_type}},
             "provisioner": "rancher.io/local-path",
             "volumeBindingMode": "WaitForFirstConsumer",
             "reclaimPolicy": policy,
         }
-        kubectl.create("storageclasses", "", item)
+        kubectl.create("storageclasses", "", manifest)
     (provisioner,) = at(
         kubectl.get("deployments", "volumes", "local-path-provisioner"), "spec.template.spec.containers"
     )
@@ -144,16 +148,18 @@ def clear(kubectl: Kubectl) -> None:
     """Remove what this run or a killed one has made. Its folder stays in the store, and goes with the lab."""
 
     def delete(resource: str, namespace: str) -> list[Object]:
-        found = kubectl.list(resource, namespace, LABEL)
-        for item in found:
-            if not at(item, "metadata.deletionTimestamp"):
-                kubectl.delete(resource, namespace, name_of(item))
-        return found
+        objects = kubectl.list(resource, namespace, LABEL)
+        for manifest in objects:
+            if not at(manifest, "metadata.deletionTimestamp"):
+                kubectl.delete(resource, namespace, name_of(manifest))
+        return objects
 
     def volumes() -> list[Object]:
-        every = kubectl.list("persistentvolumes", "")
+        all_volumes = kubectl.list("persistentvolumes", "")
         return [
-            volume for volume in every if at(volume, "spec.storageClassName") in {LOCAL, RETAINED, HOST_PATH}
+            volume
+            for volume in all_volumes
+            if at(volume, "spec.storageClassName") in {LOCAL, RETAINED, HOST_PATH}
         ]
 
     # Order matters: deleting a Restore needs its location, and Velero resyncs Backups from a location.

@@ -17,7 +17,7 @@ from bench.restores.site import LOCAL, PREFIX, Site
 FILES = ("documents/marker", "settings/marker")
 """The files that hold a PVC's marker. A restore succeeds only if both come back."""
 _WORDS = ("albums", "books", "films", "letters", "maps", "music", "notes", "photos", "recipes", "scans")
-_MOST_CLAIMS_OF_A_POD = 4
+_MAX_PVCS_PER_POD = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,9 +68,9 @@ class Story:
     def ordinary(self, count: int) -> Iterator[list[str]]:
         """Declare `count` ordinary PVCs, and yield them in groups, one per application."""
         while count:
-            own = self.random.randint(min(2, count), min(_MOST_CLAIMS_OF_A_POD, count))
-            count -= own
-            yield [self.claim("ordinary") for _ in range(own)]
+            group_size = self.random.randint(min(2, count), min(_MAX_PVCS_PER_POD, count))
+            count -= group_size
+            yield [self.claim("ordinary") for _ in range(group_size)]
 
     def application(
         self, claims: Sequence[str], metadata: Object | None = None, pod: Object | None = None, **own: Object
@@ -80,7 +80,7 @@ class Story:
         metadata, pod: the pod template's metadata and spec. own: the Deployment's metadata.
         """
         name = self.new_name()
-        spec = _of_workload(name, metadata or {}, pod or self.site.pod(claims))
+        spec = _build_workload_spec(name, metadata or {}, pod or self.site.pod(claims))
         item = {"kind": "Deployment", "metadata": {"name": name, **own}, "spec": spec}
         spec["strategy"] = {"type": "Recreate"}
         self._applications.append(("deployments", item))
@@ -92,7 +92,7 @@ class Story:
         pod["containers"][0]["volumeMounts"] = [{"name": "data", "mountPath": "/data"}]
         for ordinal in range(2):
             self.claim("of a StatefulSet", name=f"data-{name}-{ordinal}")
-        spec = _of_workload(name, metadata or {}, pod) | {
+        spec = _build_workload_spec(name, metadata or {}, pod) | {
             "replicas": 2,
             "podManagementPolicy": "Parallel",
             "volumeClaimTemplates": [sites.claim("data")],
@@ -164,7 +164,7 @@ class Story:
 Tale = Callable[[Story], None]
 
 
-def _of_workload(name: str, metadata: Object, pod: Object) -> Object:
+def _build_workload_spec(name: str, metadata: Object, pod: Object) -> Object:
     labels = {"app": name, **metadata.get("labels", {})}
     template = {"metadata": {**metadata, "labels": labels}, "spec": pod}
     return {"replicas": 1, "selector": {"matchLabels": {"app": name}}, "template": template}

@@ -11,71 +11,71 @@ from bench.restores.story import Story, Tale, nightly
 
 _OPT_IN, _OPT_OUT = "backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes"
 _EXCLUDED = {"velero.io/exclude-from-backup": "true"}
-_ENDS = {"Completed", "PartiallyFailed", "Failed", "FailedValidation"}
+_FINAL_PHASES = {"Completed", "PartiallyFailed", "Failed", "FailedValidation"}
 
 
 def add_location(site: Site, name: str = PREFIX) -> None:
     """Create a BackupStorageLocation with a folder of its own."""
     bucket, _, prefix = site.path(name).partition("/")
     spec = {**site.location, "default": False, "objectStorage": {"bucket": bucket, "prefix": prefix}}
-    item = {"kind": "BackupStorageLocation", "metadata": labelled(name, "all"), "spec": spec}
-    site.kubectl.create("backupstoragelocations", VELERO, item)
+    manifest = {"kind": "BackupStorageLocation", "metadata": labelled(name, "all"), "spec": spec}
+    site.kubectl.create("backupstoragelocations", VELERO, manifest)
     wait(
         f"the location {name} is available",
         lambda: at(site.kubectl.get("backupstoragelocations", VELERO, name), "status.phase") == "Available",
     )
 
 
-def _naming(*claims: str, key: str = _OPT_IN, separator: str = ",") -> Object:
+def _annotate_volumes(*claims: str, key: str = _OPT_IN, separator: str = ",") -> Object:
     return {"annotations": {key: separator.join(map(volume_name, claims))}}
 
 
-def _annotated(story: Story, state: str) -> str:
+def _declare_annotated_app(story: Story, state: str) -> str:
     """Declare an application with one PVC that is opted in by a pod annotation."""
     claim = story.claim(state)
-    return story.application([claim], _naming(claim))
+    return story.application([claim], _annotate_volumes(claim))
 
 
-def _schedule(story: Story, *, paused: bool = False, **template: object) -> None:
+def _create_schedule(story: Story, *, paused: bool = False, **template: object) -> None:
     template = {"includedNamespaces": [story.namespace], "storageLocation": PREFIX, "ttl": "720h", **template}
     spec = {"schedule": nightly(), "paused": paused, "template": template}
-    item = {"kind": "Schedule", "metadata": labelled(story.namespace, story.name), "spec": spec}
-    story.kubectl.create("schedules.velero", VELERO, item)
+    manifest = {"kind": "Schedule", "metadata": labelled(story.namespace, story.name), "spec": spec}
+    story.kubectl.create("schedules.velero", VELERO, manifest)
 
 
-def _change(story: Story, **spec: object) -> None:
+def _patch_schedule(story: Story, **spec: object) -> None:
     story.kubectl.patch("schedules.velero", VELERO, story.namespace, {"spec": spec})
 
 
-def _runs(story: Story) -> list[Object]:
+def _list_backups(story: Story) -> list[Object]:
     return story.kubectl.list("backups.velero", VELERO, f"{LABEL}={story.name}")
 
 
-def _run(story: Story) -> None:
+def _trigger_backup(story: Story) -> None:
     """Trigger a backup from the Schedule. Velero checks whether one is due when the spec changes."""
-    before = len(_runs(story))
+    before = len(_list_backups(story))
     time.sleep(2)
-    _change(story, schedule="@every 1s")
-    wait(f"{story.namespace} has started a run", lambda: len(_runs(story)) > before, every=0.5)
-    _change(story, schedule=nightly())
+    _patch_schedule(story, schedule="@every 1s")
+    wait(f"{story.namespace} has started a run", lambda: len(_list_backups(story)) > before, every=0.5)
+    _patch_schedule(story, schedule=nightly())
     wait(
         f"the run of {story.namespace} has ended",
-        lambda: all(at(run, "status.phase") in _ENDS for run in _runs(story)),
+        lambda: all(at(run, "status.phase") in _FINAL_PHASES for run in _list_backups(story)),
     )
 
 
 def _back_up(story: Story, **template: object) -> None:
     story.start()
-    _schedule(story, paused=False, **template)
-    _run(story)
+    _create_schedule(story, paused=False, **template)
+    _trigger_backup(story)
 
 
 def opt_in(story: Story) -> None:
     """Pods name the volumes to copy."""
     for claims in story.ordinary(8):
-        story.application(claims, _naming(*claims))
+        story.application(claims, _annotate_volumes(*claims))
     story.stateful_set({"annotations": {_OPT_IN: "data"}})
-    named = [
+    opted_in = [
         story.claim("of which the pod mounts a subfolder"),
         story.claim("mounted read-only"),
         story.claim("with files that only root can read", then="chmod -R go= documents"),
@@ -83,68 +83,72 @@ def opt_in(story: Story) -> None:
         story.claim("on a hostPath volume", storage_class=HOST_PATH),
         story.claim("that no container mounts"),
     ]
-    pod = story.site.pod([*named, story.claim("not annotated, beside others that are")])
+    pod = story.site.pod([*opted_in, story.claim("not annotated, beside others that are")])
     mounts = pod["containers"][0]["volumeMounts"]
     mounts[0]["subPath"], mounts[1]["readOnly"] = "settings", True
-    del mounts[len(named) - 1]
-    story.application([], _naming(*named), pod)
+    del mounts[len(opted_in) - 1]
+    story.application([], _annotate_volumes(*opted_in), pod)
     shared = story.claim("of two pods, of which one is annotated")
     story.application([shared])
-    story.application([shared], _naming(shared))
+    story.application([shared], _annotate_volumes(shared))
     pair = [story.claim("annotated before a comma and a blank"), story.claim("annotated after a blank")]
     misnamed = story.claim("annotated by the name of the claim, not of the volume")
-    listed = _naming(*pair, separator=", ")["annotations"][_OPT_IN]
+    listed = _annotate_volumes(*pair, separator=", ")["annotations"][_OPT_IN]
     outside = story.claim("annotated on its Deployment, not on its pod")
     story.application(
-        [*pair, misnamed, outside], {"annotations": {_OPT_IN: f"{listed},{misnamed}"}}, **_naming(outside)
+        [*pair, misnamed, outside],
+        {"annotations": {_OPT_IN: f"{listed},{misnamed}"}},
+        **_annotate_volumes(outside),
     )
     _back_up(story)
 
 
 def changes(story: Story) -> None:
     """Applications that do not run during the backup, or change after it."""
-    stopped = _annotated(story, "stopped before the run")
+    stopped = _declare_annotated_app(story, "stopped before the run")
     claim = story.claim("of a Pending pod")
     pending = story.application(
-        [], _naming(claim), story.site.pod([claim]) | {"nodeSelector": {"gpu": "yes"}}
+        [], _annotate_volumes(claim), story.site.pod([claim]) | {"nodeSelector": {"gpu": "yes"}}
     )
     claim = story.claim("of a pod that was Pending during the run")
-    late = story.application([], _naming(claim), story.site.pod([claim]) | {"nodeSelector": {"gpu": "yes"}})
+    late = story.application(
+        [], _annotate_volumes(claim), story.site.pod([claim]) | {"nodeSelector": {"gpu": "yes"}}
+    )
     forgotten = story.claim("annotated after the run")
-    forgetful = story.application([forgotten])
+    unannotated_app = story.application([forgotten])
     paused, restarted = (
-        _annotated(story, "stopped after the run"),
-        _annotated(story, "restarted after the run"),
+        _declare_annotated_app(story, "stopped after the run"),
+        _declare_annotated_app(story, "restarted after the run"),
     )
     renewed = story.claim("made anew after the run")
-    renewing = story.application([renewed], _naming(renewed))
+    renewed_app = story.application([renewed], _annotate_volumes(renewed))
     lost = story.claim("made anew and empty, its former volume Released", storage_class=RETAINED)
-    losing = story.application([lost], _naming(lost))
+    lost_app = story.application([lost], _annotate_volumes(lost))
     story.start(stopped=[stopped], pending=[pending, late])
-    story.make_anew(lost, losing, with_new_data=False)
+    story.make_anew(lost, lost_app, with_new_data=False)
     _back_up(story)
     story.change(late, template={"spec": {"nodeSelector": None}})
-    story.change(forgetful, template={"metadata": _naming(forgotten)})
+    story.change(unannotated_app, template={"metadata": _annotate_volumes(forgotten)})
     story.change(paused, replicas=0)
     story.change(restarted, template={"metadata": {"labels": {"restarted": "yes"}}})
-    story.make_anew(renewed, renewing, with_new_data=True)
-    _annotated(story, "added after the run")
+    story.make_anew(renewed, renewed_app, with_new_data=True)
+    _declare_annotated_app(story, "added after the run")
     story.start()
 
 
 def opt_out(story: Story) -> None:
     """All volumes of the pods with a label are copied, unless something excludes them."""
-    chosen = {"backup": "yes"}
+    labels = {"backup": "yes"}
     for claims in story.ordinary(8):
-        story.application(claims, {"labels": chosen})
-    out = story.claim("excluded by the annotation of its pod")
+        story.application(claims, {"labels": labels})
+    excluded = story.claim("excluded by the annotation of its pod")
     beside = story.claim("beside one that is excluded")
-    story.application([out, beside], {"labels": chosen, **_naming(out, key=_OPT_OUT)})
-    story.application([story.claim("excluded by its label", labels=_EXCLUDED)], {"labels": chosen})
-    story.application([story.claim("of an excluded pod", labels=chosen)], {"labels": chosen | _EXCLUDED})
-    story.application([story.claim("selected, while its pod is not", labels=chosen)])
-    story.claim("that no pod has", labels=chosen)
-    _back_up(story, defaultVolumesToFsBackup=True, labelSelector={"matchLabels": chosen})
+    story.application([excluded, beside], {"labels": labels, **_annotate_volumes(excluded, key=_OPT_OUT)})
+    story.application([story.claim("excluded by its label", labels=_EXCLUDED)], {"labels": labels})
+    story.application([story.claim("of an excluded pod", labels=labels)], {"labels": labels | _EXCLUDED})
+    story.application([story.claim("selected, while its pod is not", labels=labels)])
+    story.claim("that no pod has", labels=labels)
+    _back_up(story, defaultVolumesToFsBackup=True, labelSelector={"matchLabels": labels})
 
 
 def policy(story: Story) -> None:
@@ -154,81 +158,82 @@ def policy(story: Story) -> None:
         for action in ("skip", "fs-backup")
     ]
     data = {"policy.yaml": json.dumps({"version": "v1", "volumePolicies": rules})}
-    item = {"kind": "ConfigMap", "metadata": labelled(story.namespace, story.name), "data": data}
-    story.kubectl.create("configmaps", VELERO, item)
+    manifest = {"kind": "ConfigMap", "metadata": labelled(story.namespace, story.name), "data": data}
+    story.kubectl.create("configmaps", VELERO, manifest)
     skipped = story.claim("annotated, and skipped by a policy", labels={"files": "skip"})
     story.application(
-        [skipped, story.claim("chosen by a policy", labels={"files": "fs-backup"})], _naming(skipped)
+        [skipped, story.claim("chosen by a policy", labels={"files": "fs-backup"})],
+        _annotate_volumes(skipped),
     )
     _back_up(story, resourcePolicy={"kind": "configmap", "name": story.namespace})
 
 
 def two_runs(story: Story) -> None:
     """Change applications between two backups."""
-    stopped = _annotated(story, "stopped between two runs")
+    stopped = _declare_annotated_app(story, "stopped between two runs")
     first, second = story.claim("in both of two runs"), story.claim("annotated between two runs")
-    application = story.application([first, second], _naming(first))
+    application = story.application([first, second], _annotate_volumes(first))
     _back_up(story)
     story.change(stopped, replicas=0)
-    story.change(application, template={"metadata": _naming(first, second)})
-    _annotated(story, "added between two runs")
+    story.change(application, template={"metadata": _annotate_volumes(first, second)})
+    _declare_annotated_app(story, "added between two runs")
     story.start()
-    _run(story)
+    _trigger_backup(story)
 
 
 def namespace_added(story: Story) -> None:
     """The Schedule has run for another namespace."""
-    _annotated(story, "in a namespace that was added to the schedule after the run")
+    _declare_annotated_app(story, "in a namespace that was added to the schedule after the run")
     _back_up(story, includedNamespaces=["kube-public"])
-    _change(story, template={"includedNamespaces": ["kube-public", story.namespace]})
+    _patch_schedule(story, template={"includedNamespaces": ["kube-public", story.namespace]})
 
 
 def paused_after(story: Story) -> None:
     """Pause the Schedule after one backup."""
-    _annotated(story, "of a schedule that was paused after its run")
+    _declare_annotated_app(story, "of a schedule that was paused after its run")
     _back_up(story)
-    _change(story, paused=True)
+    _patch_schedule(story, paused=True)
 
 
 def paused(story: Story) -> None:
     """The Schedule has never run."""
-    _annotated(story, "of a schedule that was always paused")
+    _declare_annotated_app(story, "of a schedule that was always paused")
     story.start()
-    _schedule(story, paused=True)
+    _create_schedule(story, paused=True)
 
 
 def expired(story: Story) -> None:
     """Let the only backup expire."""
-    _annotated(story, "whose only copy has expired")
+    _declare_annotated_app(story, "whose only copy has expired")
     _back_up(story, ttl="1m")
-    wait(f"the run of {story.namespace} has expired", lambda: not _runs(story), every=5)
+    wait(f"the run of {story.namespace} has expired", lambda: not _list_backups(story), every=5)
 
 
 def failing_hook(story: Story) -> None:
     """The run ends as PartiallyFailed."""
-    _annotated(story, "in a run in which the hook of another pod fails")
+    _declare_annotated_app(story, "in a run in which the hook of another pod fails")
     story.application([], {"annotations": {"pre.hook.backup.velero.io/command": "/bin/false"}})
     _back_up(story)
 
 
 def only_pods(story: Story) -> None:
     """Back up the files but not the PVC objects."""
-    _annotated(story, "in a run without the resource persistentvolumeclaims")
+    _declare_annotated_app(story, "in a run without the resource persistentvolumeclaims")
     _back_up(story, includedResources=["pods", "deployments"])
 
 
 def no_volumes(story: Story) -> None:
     """Back up the files but not the PersistentVolume objects."""
-    _annotated(story, "in a run without the resources of the cluster")
+    _declare_annotated_app(story, "in a run without the resources of the cluster")
     _back_up(story, includeClusterResources=False)
 
 
 def location_gone(story: Story) -> None:
     """The Schedule moves to another store, and the former is given up."""
-    _annotated(story, "whose location was deleted after the run")
+    _declare_annotated_app(story, "whose location was deleted after the run")
     add_location(story.site, story.namespace)
     _back_up(story, storageLocation=story.namespace)
-    _change(story, template={"storageLocation": PREFIX})
+    _patch_schedule(story, template={"storageLocation": PREFIX})
     story.site.remove("backupstoragelocations", VELERO, story.namespace)
 
 

@@ -31,17 +31,23 @@ _STEPS = {
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench.corpus.healthy", description=__doc__)
     parser.add_argument("steps", nargs="*", metavar="STEP", help="; ".join(map(": ".join, _STEPS.items())))
-    parser.add_argument("--node", default="worker0", help="the worker that runs the programs (default: worker0)")
     parser.add_argument(
-        "--wait", type=int, default=420, metavar="SECONDS", help="how long `steady` and `settled` wait (default: 420)"
+        "--node", default="worker0", help="the worker that runs the programs (default: worker0)"
     )
-    given = parser.parse_args()
-    if unknown := [step for step in given.steps if step not in _STEPS]:
+    parser.add_argument(
+        "--wait",
+        type=int,
+        default=420,
+        metavar="SECONDS",
+        help="how long `steady` and `settled` wait (default: 420)",
+    )
+    args = parser.parse_args()
+    if unknown := [step for step in args.steps if step not in _STEPS]:
         parser.error(f"{unknown[0]} is not a step; choose from {', '.join(_STEPS)}")
-    return given
+    return args
 
 
-def _take(step: str, stage: Stage, wait_seconds: int) -> None:
+def _run_step(step: str, stage: Stage, wait_seconds: int) -> None:
     print(f"{time.strftime('%H:%M:%S')} {step}: {_STEPS[step]}", flush=True)
     match step:
         case "deploy":
@@ -61,16 +67,16 @@ def _take(step: str, stage: Stage, wait_seconds: int) -> None:
 
 def main() -> int:
     """Run the command; 1 if a step has failed."""
-    given = _arguments()
+    args = _arguments()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        stage = Stage(catalogue.load(), given.node)
+        stage = Stage(catalogue.load(), args.node)
         try:
-            for step in given.steps or [step for step in _STEPS if step != "remove"]:
-                _take(step, stage, given.wait)
+            for step in args.steps or [step for step in _STEPS if step != "remove"]:
+                _run_step(step, stage, args.wait)
         finally:
-            if not given.steps:
-                _take("remove", stage, given.wait)
+            if not args.steps:
+                _run_step("remove", stage, args.wait)
     except (Problem, NeverHappened, CannotObserve, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1

@@ -36,7 +36,7 @@ class Site:
 def of_programs(programs: Sequence[Program], versions: Mapping[str, str], site: Site) -> Iterator[JsonObject]:
     """Yield the namespaces, and for each program its settings, its Service and its workload."""
     for namespace in sorted({program.namespace for program in programs}):
-        yield _namespace(namespace)
+        yield _build_namespace(namespace)
         yield {
             "apiVersion": "v1",
             "kind": "Secret",
@@ -46,10 +46,10 @@ def of_programs(programs: Sequence[Program], versions: Mapping[str, str], site: 
         }
     for program in programs:
         if program.files:
-            yield _object("v1", "ConfigMap", program, data=dict(program.files))
+            yield _build_object("v1", "ConfigMap", program, data=dict(program.files))
         ports = [{"name": "main", "port": program.port, "targetPort": "main"}]
-        yield _object("v1", "Service", program, spec={"selector": _labels(program), "ports": ports})
-        yield _workload(program, versions[program.name], site)
+        yield _build_object("v1", "Service", program, spec={"selector": _labels(program), "ports": ports})
+        yield _build_workload(program, versions[program.name], site)
 
 
 def of_visitors(programs: Sequence[Program], node: str) -> Iterator[JsonObject]:
@@ -65,22 +65,22 @@ def of_visitors(programs: Sequence[Program], node: str) -> Iterator[JsonObject]:
         for program in programs
     ]
     script = Path(__file__).with_name("visitors.py").read_text(encoding="utf-8")
-    yield _namespace(VISITORS.namespace)
-    yield _object(
+    yield _build_namespace(VISITORS.namespace)
+    yield _build_object(
         "v1", "ConfigMap", VISITORS, data={"visitors.py": script, "servers.json": json.dumps(servers)}
     )
     pod = {
         "nodeSelector": {"kubernetes.io/hostname": node},
         "terminationGracePeriodSeconds": 1,
-        "containers": [_container(VISITORS.name, shlex.split(VISITORS.command), ["config"])],
+        "containers": [_build_container(VISITORS.name, shlex.split(VISITORS.command), ["config"])],
         "volumes": [{"name": "config", "configMap": {"name": VISITORS.name}}],
     }
     template = {"metadata": {"labels": _labels(VISITORS)}, "spec": pod}
     spec = {"selector": {"matchLabels": _labels(VISITORS)}, "template": template}
-    yield _object("apps/v1", "Deployment", VISITORS, spec=spec)
+    yield _build_object("apps/v1", "Deployment", VISITORS, spec=spec)
 
 
-def _namespace(name: str) -> JsonObject:
+def _build_namespace(name: str) -> JsonObject:
     return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}
 
 
@@ -88,12 +88,12 @@ def _labels(program: Program) -> dict[str, str]:
     return {"app.kubernetes.io/name": program.name}
 
 
-def _object(api_version: str, kind: str, program: Program, **content: object) -> JsonObject:
+def _build_object(api_version: str, kind: str, program: Program, **content: object) -> JsonObject:
     metadata = {"name": program.name, "namespace": program.namespace, "labels": _labels(program)}
     return {"apiVersion": api_version, "kind": kind, "metadata": metadata, **content}
 
 
-def _container(name: str, command: Sequence[str], volumes: Sequence[str]) -> JsonObject:
+def _build_container(name: str, command: Sequence[str], volumes: Sequence[str]) -> JsonObject:
     return {
         "name": name,
         "image": image.NAME,
@@ -103,7 +103,7 @@ def _container(name: str, command: Sequence[str], volumes: Sequence[str]) -> Jso
     }
 
 
-def _pod(program: Program, node: str) -> JsonObject:
+def _build_pod(program: Program, node: str) -> JsonObject:
     volumes: dict[str, JsonObject] = {}
     if program.files:
         volumes["config"] = {"configMap": {"name": program.name}}
@@ -114,14 +114,14 @@ def _pod(program: Program, node: str) -> JsonObject:
     mounted = sorted({*volumes, "data"})
     probe = {"tcpSocket": {"port": "main"}}
     server = {
-        **_container(program.name, shlex.split(program.command), mounted),
+        **_build_container(program.name, shlex.split(program.command), mounted),
         "ports": [{"name": "main", "containerPort": program.port}],
         "readinessProbe": probe,
         "livenessProbe": {**probe, "initialDelaySeconds": 120},
     }
     return {
         "nodeSelector": {"kubernetes.io/hostname": node},
-        "initContainers": [_container("setup", ["sh", "-ec", program.setup], mounted)]
+        "initContainers": [_build_container("setup", ["sh", "-ec", program.setup], mounted)]
         if program.setup
         else [],
         "containers": [server],
@@ -129,15 +129,15 @@ def _pod(program: Program, node: str) -> JsonObject:
     }
 
 
-def _workload(program: Program, version: str, site: Site) -> JsonObject:
+def _build_workload(program: Program, version: str, site: Site) -> JsonObject:
     labels = {**_labels(program), "app.kubernetes.io/version": version}
     spec: JsonObject = {
         "replicas": program.replicas,
         "selector": {"matchLabels": _labels(program)},
-        "template": {"metadata": {"labels": labels}, "spec": _pod(program, site.node)},
+        "template": {"metadata": {"labels": labels}, "spec": _build_pod(program, site.node)},
     }
     if not program.stateful:
-        return _object("apps/v1", "Deployment", program, spec=spec)
+        return _build_object("apps/v1", "Deployment", program, spec=spec)
     claim = {
         "storageClassName": site.storage_class,
         "accessModes": ["ReadWriteOnce"],
@@ -147,4 +147,4 @@ def _workload(program: Program, version: str, site: Site) -> JsonObject:
         "serviceName": program.name,
         "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}],
     }
-    return _object("apps/v1", "StatefulSet", program, spec=spec)
+    return _build_object("apps/v1", "StatefulSet", program, spec=spec)

@@ -20,7 +20,7 @@ from clusterspec.provisioning.lab.lab import MEMORY
 from clusterspec.provisioning.lab.provider import LabPower, LabProvider
 from clusterspec.provisioning.provider import Options
 
-_PATIENCE = Timeouts(within=600, every=5)
+_TIMEOUTS = Timeouts(within=600, every=5)
 _RAISED_MEMORY_BYTES = 9000 * 2**20
 
 
@@ -46,7 +46,7 @@ class Stage:
             machine.limit_memory(self._lab.name, _RAISED_MEMORY_BYTES)
         if image.NAME not in self._ctr("images", "list", "--quiet"):
             self._ctr("images", "import", str(folder / image.ARCHIVE))
-        site = manifests.Site(self._node, self._lab.storage.class_name, self._certificate())
+        site = manifests.Site(self._node, self._lab.storage.class_name, self._create_certificate())
         self._apply(manifests.of_programs(self._programs, versions, site))
         self._apply(manifests.of_visitors(self._programs, self._node))
         self._wait_until_healthy()
@@ -62,27 +62,29 @@ class Stage:
         try:
             LabPower(self._lab).off(self._node)
         finally:
-            cut = datetime.now(UTC)
+            power_off_time = datetime.now(UTC)
             self._power_on()
         eventually(
-            lambda: self._not_restarted(cut),
+            lambda: self._not_restarted(power_off_time),
             lambda pods: not pods,
             expected="every container has started again",
-            timeouts=_PATIENCE,
+            timeouts=_TIMEOUTS,
         )
         self._wait_until_healthy()
 
     def record(self, phase: str) -> Path:
         """Save the programs as they are now, which must be ready; return the file."""
         self._wait_until_ready(*self._namespaces)
-        taken = selection.only(recorder.record(recorder.api_of_lab(), self._namespaces), self._namespaces)
-        if unready := _unready_pods(taken.lists[recorder.PODS]):
+        recorded = selection.only(recorder.record(recorder.api_of_lab(), self._namespaces), self._namespaces)
+        if unready := _unready_pods(recorded.lists[recorder.PODS]):
             raise Problem(f"these pods are not ready: {', '.join(unready)}", "repeat the step")
-        taken.notes["programs"] = [program.name for program in self._programs]
-        if places := disguise.leaks(taken):
-            raise Problem(f"a credential is left in {', '.join(places)}", "extend bench/corpus/disguise.py")
+        recorded.notes["programs"] = [program.name for program in self._programs]
+        if leak_locations := disguise.leaks(recorded):
+            raise Problem(
+                f"a credential is left in {', '.join(leak_locations)}", "extend bench/corpus/disguise.py"
+            )
         file = recording.HEALTHY / f"programs-{phase}{recording.SUFFIX}"
-        recording.save(taken, file)
+        recording.save(recorded, file)
         return file
 
     def remove(self) -> None:
@@ -98,9 +100,9 @@ class Stage:
                 "patch", volume, '--patch={"spec": {"persistentVolumeReclaimPolicy": "Delete"}}'
             )
         namespaces = (*self._namespaces, manifests.VISITORS.namespace)
-        self._lab.kubectl("delete", "namespace", "--ignore-not-found", *namespaces, timeout=_PATIENCE.within)
+        self._lab.kubectl("delete", "namespace", "--ignore-not-found", *namespaces, timeout=_TIMEOUTS.within)
         if volumes:
-            self._lab.kubectl("wait", "--for=delete", "--timeout=-1s", *volumes, timeout=_PATIENCE.within)
+            self._lab.kubectl("wait", "--for=delete", "--timeout=-1s", *volumes, timeout=_TIMEOUTS.within)
         # The runtime also lists the image under its id, with the same digest.
         rows = [line.split() for line in self._ctr("images", "list").splitlines()]
         digests = {digest for name, _, digest, *_ in rows if name == image.NAME}
@@ -129,7 +131,7 @@ class Stage:
         socket = self._lab.root(self._node) / "run/containerd/containerd.sock"
         return self._lab.run(["ctr", f"--address={socket}", "--namespace=k8s.io", *arguments])
 
-    def _certificate(self) -> dict[str, str]:
+    def _create_certificate(self) -> dict[str, str]:
         """Return a long-lived self-signed certificate and its key."""
         with tempfile.TemporaryDirectory() as folder:
             files = {name: Path(folder, name) for name in ("tls.crt", "tls.key")}
@@ -155,7 +157,7 @@ class Stage:
             "--validate=false",
             "--filename=-",
             stdin=document,
-            timeout=_PATIENCE.within,
+            timeout=_TIMEOUTS.within,
         )
 
     def _list(self, kinds: str, namespaces: Sequence[str] = ()) -> list[JsonObject]:
@@ -186,7 +188,7 @@ class Stage:
                 *(item["metadata"]["name"] for item in workloads if not _is_complete(item)),
             ]
 
-        eventually(unready, lambda names: not names, expected="all pods are ready", timeouts=_PATIENCE)
+        eventually(unready, lambda names: not names, expected="all pods are ready", timeouts=_TIMEOUTS)
 
     def _wait_until_healthy(self) -> None:
         visitors = manifests.VISITORS
@@ -200,7 +202,7 @@ class Stage:
                 program.name for program in self._programs if f"{program.host}. answers" not in log.stdout
             ]
 
-        eventually(silent, lambda names: not names, expected="every program answers", timeouts=_PATIENCE)
+        eventually(silent, lambda names: not names, expected="every program answers", timeouts=_TIMEOUTS)
 
 
 def _unready_pods(pods: Iterable[JsonObject]) -> list[str]:

@@ -22,9 +22,9 @@ _ANSWER_SECONDS = 3
 _IDLE_SECONDS = 130
 """Longer than the servers' idle timeouts; the longest is sshd's 120 s."""
 
-_TRUSTING = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-_TRUSTING.check_hostname = False
-_TRUSTING.verify_mode = ssl.CERT_NONE
+_UNVERIFIED_CONTEXT = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+_UNVERIFIED_CONTEXT.check_hostname = False
+_UNVERIFIED_CONTEXT.verify_mode = ssl.CERT_NONE
 _WITHOUT_ROOTS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 
 
@@ -43,7 +43,7 @@ class Server:
 
     def session(self) -> socket.socket:
         """Return a connection on which the server expects a request."""
-        return _TRUSTING.wrap_socket(self.connect()) if self.tls else self.connect()
+        return _UNVERIFIED_CONTEXT.wrap_socket(self.connect()) if self.tls else self.connect()
 
     @property
     def message(self) -> bytes:
@@ -81,7 +81,7 @@ def leave_within_handshake(server: Server) -> None:
     """Send a ClientHello, and close the connection when the server has answered."""
     outgoing = ssl.MemoryBIO()
     with contextlib.suppress(ssl.SSLWantReadError):
-        _TRUSTING.wrap_bio(ssl.MemoryBIO(), outgoing).do_handshake()
+        _UNVERIFIED_CONTEXT.wrap_bio(ssl.MemoryBIO(), outgoing).do_handshake()
     with server.connect() as connection:
         connection.sendall(outgoing.read())
         connection.recv(65536)
@@ -119,9 +119,9 @@ def _repeat(server: Server, *visits: Callable[[Server], object]) -> None:
         for visit in visits:
             # Servers restart, and hang up on such clients.
             with contextlib.suppress(OSError):
-                if (answer := visit(server)) and not answered:
+                if (response := visit(server)) and not answered:
                     answered = True
-                    print(f"{server.host} answers {answer!r:.60}", flush=True)  # noqa: T201 - the pod's log
+                    print(f"{server.host} answers {response!r:.60}", flush=True)  # noqa: T201 - the pod's log
             time.sleep(_PAUSE_SECONDS)
 
 
