@@ -75,15 +75,11 @@ class Cluster(Table):
     idle_workloads: tuple[kinds.Namespaced, ...] = ()
     """the Deployments and StatefulSets that are scaled to 0 on purpose"""
     context: kinds.Text | None = None
-    """the kubeconfig context; default: the current context when the run starts.
-
-    Without `kubeconfig`, the context is looked up in `$KUBECONFIG` or `~/.kube/config`, as kubectl does
-    """
+    """the kubeconfig context; default: the current context when the run starts. Without `kubeconfig`, the context is
+    looked up in `$KUBECONFIG` or `~/.kube/config`, as kubectl does"""
     planned: tuple[kinds.Text, ...] = ()
-    """scenarios that this cluster does not implement yet, by ID, feature (`"platform/backups"`) or category.
-
-    They still run in their profile, but a failure counts as *planned*; the report says when one passes
-    """
+    """scenarios that this cluster does not implement yet, by ID, feature (`"platform/backups"`) or category. They
+    still run in their profile, but a failure counts as *planned*; the report says when one passes"""
     variants: tuple[kinds.Label, ...] = ()
     """only in the lab: its [variants](../docs/lab.md#variants), such as `"owner"`"""
     roadmap: kinds.Roadmap | None = None
@@ -98,10 +94,8 @@ class Cluster(Table):
     operators: tuple[kinds.File, ...] = ()
     """files with your own [operator definitions](../docs/operators.md)"""
     conventions: kinds.Flag | None = None
-    """`true`: the cluster is the reference platform, so [platform-specific](../docs/layers.md) checks apply and its components must be installed.
-
-    Default: `true` if `node.services` is set, otherwise `false`
-    """
+    """`true`: the cluster is the reference platform, so [platform-specific](../docs/layers.md) checks apply and its
+    components must be installed. Default: `true` if `node.services` is set, otherwise `false`"""
     promised_backups: tuple[PromisedBackup, ...] = ()
     """the PVCs and databases that must have a [backup](../docs/backups.md)"""
     failure_domains: tuple[kinds.Word, ...] = ()

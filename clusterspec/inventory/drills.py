@@ -13,7 +13,8 @@ class Drills(Table):
     """Scenarios that restore a backup (`docs/drills.md`)."""
 
     without_isolation: tuple[kinds.Text, ...] = ()
-    """workloads that may start on restored data even if NetworkPolicy isolation cannot be confirmed, such as `["wiki/wiki", "media/*"]`; the restored workload has the original's credentials"""
+    """workloads that may start on restored data even if NetworkPolicy isolation cannot be confirmed, such as
+    `["wiki/wiki", "media/*"]`; the restored workload has the original's credentials"""
     storage_class: kinds.Text | None = None
     """the StorageClass for restored volumes; default: the source volume's class"""
     image: kinds.Text = "busybox:1.37"

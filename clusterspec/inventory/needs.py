@@ -82,7 +82,7 @@ _BROWSER = "browser"
 _VANTAGE_LABELS = {"internet": "the public internet", "vps": "the VPS"}
 
 Test = Callable[[Inventory], object]
-"""Raises ``LeftOut`` or ``_UnmetNeed`` if the inventory does not meet a need."""
+"""Raises ``LeftOut`` or ``_Lacks`` if the inventory does not meet a need."""
 
 
 class UnknownNeed(ValueError):

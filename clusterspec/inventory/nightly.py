@@ -113,10 +113,8 @@ class Nightly(Table):
     workers: kinds.Count = 3
     """the number of processes that run scenarios"""
     plant_faults: kinds.Flag = False
-    """allows each nightly run to inject a harmless fault, to verify that scenarios detect it; also requires `cluster.identity` and `--confirm-target`.
-
-    Not needed in the lab
-    """
+    """allows each nightly run to inject a harmless fault, to verify that scenarios detect it; also requires
+    `cluster.identity` and `--confirm-target`. Not needed in the lab"""
     metrics: kinds.Folder | None = None
     """node_exporter's textfile collector directory, which receives the metrics of the latest run"""
     pages: kinds.Folder | None = None

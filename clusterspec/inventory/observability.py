@@ -26,7 +26,8 @@ class Metrics(Table):
     retention: kinds.LongDuration = WEEK
     """the required retention of samples"""
     node_jobs: tuple[kinds.Text, ...] = NODE_JOBS
-    """the scrape jobs that must have a target on every node; by default, whichever of the two default jobs exist, and a job that scrapes node-exporter"""
+    """the scrape jobs that must have a target on every node; by default, whichever of the two default jobs exist, and
+    a job that scrapes node-exporter"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,9 +50,7 @@ class Alerts(Table):
     key, or if the alert would reach another receiver"""
     inbox: kinds.WebUrl | None = None
     """a URL at which the workstation can read the webhook bodies sent to `test_receiver`, as JSON or JSON Lines.
-
-    Without it, delivery is checked with Alertmanager's notification counter
-    """
+    Without it, delivery is checked with Alertmanager's notification counter"""
     longest_silence: kinds.LongDuration = WEEK
     """the maximum duration of a silence; longer ones are reported as forgotten"""
 

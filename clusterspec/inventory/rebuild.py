@@ -46,15 +46,11 @@ class RebuildLayer(Table):
     volatile: tuple[Glob, ...] = ()
     """for `ephemeral`: the resources that every plan changes, such as keys that expire"""
     forgets: tuple[Glob, ...] = ()
-    """for `ephemeral`: `null_resource` and `terraform_data` resources whose destroy provisioner fails if there is nothing to remove.
-
-    After such a failure, the resource is removed from the state and the layer is planned again
-    """
+    """for `ephemeral`: `null_resource` and `terraform_data` resources whose destroy provisioner fails if there is
+    nothing to remove. After such a failure, the resource is removed from the state and the layer is planned again"""
     refresh: kinds.Flag | None = None
-    """for `ephemeral`: whether to refresh data sources just before the destroy, as `terraform destroy` does; default: `true` if the layer has any.
-
-    Needed if a provider reads its token from a data source
-    """
+    """for `ephemeral`: whether to refresh data sources just before the destroy, as `terraform destroy` does; default:
+    `true` if the layer has any. Needed if a provider reads its token from a data source"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +102,8 @@ class Rebuild(Table):
     drill_age: kinds.LongDuration = 31 * 24 * 3600.0
     """the maximum age of the `restore_drill` file"""
     residue: Mapping[str, tuple[kinds.Text, ...]] = field(default_factory=dict[str, tuple[str, ...]])
-    """commands that list leftovers, by kind (`machines`, `volumes`, `tokens`, `tailnet`); after the destroy, each must succeed and print nothing"""
+    """commands that list leftovers, by kind (`machines`, `volumes`, `tokens`, `tailnet`); after the destroy, each
+    must succeed and print nothing"""
     sentinels: Mapping[SentinelName, Sentinel] = field(default_factory=dict[SentinelName, Sentinel])
     """data that must survive, by its kind: `volume`, `database`, `vault`, `git`, `sealed-secret`"""
     environment: tuple[kinds.Text, ...] = ()
@@ -121,10 +118,8 @@ class Rebuild(Table):
     states: tuple[Inside, ...] | None = None
     """with `destroy`: the folders of the Terraform roots that the two commands use; default: all that have a backend"""
     outside: tuple[kinds.Text, ...] | None = None
-    """with `destroy`: Terraform states, Git servers and backup stores that you know are outside the cluster, named as in the refusal message.
-
-    Has no effect on any that are detected inside the cluster
-    """
+    """with `destroy`: Terraform states, Git servers and backup stores that you know are outside the cluster, named as
+    in the refusal message. Has no effect on any that are detected inside the cluster"""
 
     def spoken(self, command: Sequence[str]) -> str:
         """Format a command for a message, redacting its arguments if `destroy` is set."""

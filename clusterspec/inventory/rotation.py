@@ -13,10 +13,8 @@ class Rotation(Table):
     """A database's password that a disruptive scenario changes in Vault, and then changes back."""
 
     secret: kinds.Namespaced
-    """the ExternalSecret that syncs the password from Vault.
-
-    The database pod must read it as `MARIADB_PASSWORD`, `MYSQL_PASSWORD` or `POSTGRES_PASSWORD`
-    """
+    """the ExternalSecret that syncs the password from Vault. The database pod must read it as `MARIADB_PASSWORD`,
+    `MYSQL_PASSWORD` or `POSTGRES_PASSWORD`"""
     application: kinds.Namespaced
     """the Service of an application that uses this database; its first port serves HTTP"""
     path: kinds.UrlPath = "/"

@@ -39,10 +39,8 @@ class Dns(Table):
     api_service: kinds.Label = "powerdns-api"
     """the Service of PowerDNS' API, in the namespace of `[services.powerdns]`"""
     direct_zone: kinds.Domain | None = None
-    """a zone that external-dns updates through the API of the VPS name server.
-
-    This key and the next two are the roadmap's options for faster DNS propagation; each may equal `cluster.domain`
-    """
+    """a zone that external-dns updates through the API of the VPS name server. This key and the next two are the
+    roadmap's options for faster DNS propagation; each may equal `cluster.domain`"""
     hosted_zone: kinds.Domain | None = None
     """a zone that external-dns writes at `parent_server`, without the VPS"""
     short_refresh_zone: kinds.Domain | None = None
@@ -74,7 +72,8 @@ class Storage(Table):
     """the StorageClass whose volumes pods on several nodes can mount at once; default: one with a provisioner for NFS,
     SMB or CephFS"""
     list_volumes: kinds.Command | None = None
-    """a command that prints one line, including the PersistentVolume name, for each hypervisor volume of this cluster and its predecessors; default: `rebuild.residue.volumes`"""
+    """a command that prints one line, including the PersistentVolume name, for each hypervisor volume of this cluster
+    and its predecessors; default: `rebuild.residue.volumes`"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,10 +83,8 @@ class AcmeEnvironment(Table):
     directory: kinds.Url
     """the ACME directory URL"""
     roots: kinds.File | None = None
-    """a PEM file with the CA's root certificates; default: the vantage point's trust store.
-
-    Not allowed in the lab, which generates new roots with each build
-    """
+    """a PEM file with the CA's root certificates; default: the vantage point's trust store. Not allowed in the lab,
+    which generates new roots with each build"""
     organization: kinds.Text = "Let's Encrypt"
     """without `roots`: the expected issuer organization (O), because the trust store also includes other CAs"""
     rate_limits: kinds.Flag | None = None
@@ -254,11 +251,8 @@ class Repository(Table):
     waivers: kinds.File | None = None
     """the file of waivers; default: `clusterspec-waivers.toml` in the repository, if it exists"""
     environment: tuple[kinds.Text, ...] = ()
-    """a command prefix that loads the checkout's environment, such as `["direnv", "exec", "."]`.
-
-    The commands below run in that environment, in `path`; scenarios run no repository program unless it is configured
-    here
-    """
+    """a command prefix that loads the checkout's environment, such as `["direnv", "exec", "."]`. The commands below
+    run in that environment, in `path`; scenarios run no repository program unless it is configured here"""
     tflint: tuple[kinds.Text, ...] = ()
     """runs TFLint: `["tflint"]`"""
     install_hooks: tuple[kinds.Text, ...] = ()
@@ -284,10 +278,8 @@ class Gitops(Table):
     kustomization: kinds.Label = "flux-system"
     """the root Kustomization, which creates the others, in this namespace"""
     url: kinds.Text | None = None
-    """the clone URL to use from the workstation; default: the GitRepository's URL.
-
-    A public repository needs no credential over `https://`
-    """
+    """the clone URL to use from the workstation; default: the GitRepository's URL. A public repository needs no
+    credential over `https://`"""
     helm: kinds.Flag = True
     """`false`: the cluster has no helm-controller, and scenarios about HelmReleases are *unsupported*"""
     webhook: kinds.Flag = False
@@ -328,10 +320,9 @@ class Service(Table):
     host: kinds.Domain | None = None
     """the service's hostname: `cluster.domain` or a subdomain. An Ingress with TLS must publish it"""
     answer: kinds.Text | None = None
-    """text expected in the body or `Location` header of the response from `https://<host>/`, whose status must then be below 500.
-
-    By default, any 2xx, 3xx or 401 passes unless it is the ingress controller's response for an unknown host
-    """
+    """text expected in the body or `Location` header of the response from `https://<host>/`, whose status must then
+    be below 500. By default, any 2xx, 3xx or 401 passes unless it is the ingress controller's response for an unknown
+    host"""
     workload: kinds.Label | None = None
     """the Deployment (MetalLB: the speaker DaemonSet), if named differently from the table; used for fault injection"""
     public_paths: tuple[kinds.UrlPath, ...] = ()
@@ -343,11 +334,8 @@ class Service(Table):
     upload_megabytes: kinds.Count | None = None
     """the request size in megabytes that the host must accept, such as for a `git push` or an image layer"""
     path: kinds.UrlPath | None = None
-    """the URL path to request.
-
-    Default: `/`. If no Ingress routes `/`, one of the routed paths is used, unless the service sets `answer` or is
-    the test website, the identity provider or an application with pages
-    """
+    """the URL path to request. Default: `/`. If no Ingress routes `/`, one of the routed paths is used, unless the
+    service sets `answer` or is the test website, the identity provider or an application with pages"""
 
 
 @dataclass(frozen=True, slots=True)

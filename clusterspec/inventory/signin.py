@@ -18,17 +18,13 @@ class SignIn(Table):
     """Sign-in at any OpenID Connect provider, or at a proxy's portal."""
 
     issuer: kinds.Url | None = None
-    """the OIDC issuer URL; `{client}` stands for a client ID.
-
-    Default: `identity.issuer`. Providers that logins redirect to are detected even without this key
-    """
+    """the OIDC issuer URL; `{client}` stands for a client ID. Default: `identity.issuer`. Providers that logins
+    redirect to are detected even without this key"""
     provider: kinds.Domain | None = None
     """the host of the provider's login form, the only one at which the password is typed; default: the issuer's"""
     websites: tuple[kinds.Url, ...] = ()
-    """URLs that must redirect to the provider for login, and that the test account must be able to open.
-
-    Default: the published hosts that redirect to the provider
-    """
+    """URLs that must redirect to the provider for login, and that the test account must be able to open. Default: the
+    published hosts that redirect to the provider"""
     account: kinds.Text | None = None
     """the user name of a test account without a second factor; its password is the credential `test-account`"""
 
