@@ -93,7 +93,8 @@ def table(pairs: Sequence[tuple[Mapping[str, float], Mapping[str, float]]]) -> I
     for name in dict.fromkeys(name for own, _ in pairs for name in own):
         both = [(own[name], other[name]) for own, other in pairs if name in own]
         own, other = map(statistics.median, zip(*both, strict=True))
-        yield f"{name:<32}{own:10.0f}{other:10.0f}{statistics.median(own_seconds / other_seconds for own_seconds, other_seconds in both):8.2f}"
+        ratio = statistics.median(own_seconds / other_seconds for own_seconds, other_seconds in both)
+        yield f"{name:<32}{own:10.0f}{other:10.0f}{ratio:8.2f}"
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

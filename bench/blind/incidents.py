@@ -78,7 +78,7 @@ class Incident:
     def named(self, app: str, domain: str) -> Incident:
         """Return a copy bound to an application name, with every object as ``Kind/namespace/name``."""
 
-        def filled(text: str) -> str:
+        def substitute(text: str) -> str:
             return Template(text).safe_substitute(APP=app, HOST=f"{app}.{domain}")
 
         objects = [
@@ -89,7 +89,7 @@ class Incident:
         qualified = [
             pattern if pattern.count("/") > 1 else pattern.replace("/", "/$APP/") for pattern in objects
         ]
-        return replace(self, app=app, objects=[*map(filled, qualified)], reason=[*map(filled, self.reason)])
+        return replace(self, app=app, objects=[*map(substitute, qualified)], reason=[*map(substitute, self.reason)])
 
 
 BYSTANDER = Incident(

@@ -12,7 +12,7 @@ _KEPT_WHOLE = frozenset({"/api/v1/nodes", "/apis/storage.k8s.io/v1/storageclasse
 
 
 def only(recording: Recording, namespaces: Collection[str]) -> Recording:
-    """Return these namespaces with their volumes, and the nodes with their Leases and Events."""
+    """Keep only the given namespaces with their volumes, and the nodes with their Leases and Events."""
 
     def is_kept(path: str, item: JsonObject) -> bool:
         if path == "/api/v1/namespaces":
