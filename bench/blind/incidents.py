@@ -89,7 +89,9 @@ class Incident:
         qualified = [
             pattern if pattern.count("/") > 1 else pattern.replace("/", "/$APP/") for pattern in objects
         ]
-        return replace(self, app=app, objects=[*map(substitute, qualified)], reason=[*map(substitute, self.reason)])
+        return replace(
+            self, app=app, objects=[*map(substitute, qualified)], reason=[*map(substitute, self.reason)]
+        )
 
 
 BYSTANDER = Incident(

@@ -27,8 +27,8 @@ _PODS = "/api/v1/pods"
 _HELM_RELEASE = "helm.sh/release.v1"
 _APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _SHORTEST_CHARACTERS = 8
-_SECRET_WORDS = r"(?:pass(?:w(?:or)?d|phrase)?|secret|token|credentials?|key|salt|pepper|auth)"
-_SECRET_NAME = re.compile(rf"(?i){_SECRET_WORDS}$")
+_SENSITIVE_WORDS = r"(?:pass(?:w(?:or)?d|phrase)?|secret|token|credentials?|key|salt|pepper|auth)"
+_SECRET_NAME = re.compile(rf"(?i){_SENSITIVE_WORDS}$")
 _PUBLIC_NAME = re.compile(
     r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type|email|client[-_]?id)$"
 )
@@ -50,7 +50,7 @@ _PUBLIC_SSH_KEY = re.compile(r"(?:ssh-|ecdsa-)[\w-]+ AAAA\S+")
 # postgres://wiki:Xk3fQ9@db/wiki
 _IN_URL = re.compile(r"://[^\s:/@]*:([^\s@$\{]+)@")
 # As in a file of settings, "client_secret: Xk3fQ9…"
-_ASSIGNED = re.compile(rf"(?i){_SECRET_WORDS}[\"']?\s*[:=]\s*[\"']?([\w+/=~-]{{12,}})(?![\w.:])")
+_ASSIGNED = re.compile(rf"(?i){_SENSITIVE_WORDS}[\"']?\s*[:=]\s*[\"']?([\w+/=~-]{{12,}})(?![\w.:])")
 _LONG_WORD = re.compile(r"[A-Za-z0-9+_-][A-Za-z0-9+/_-]{19,}")
 _INDEX_VARIABLES = ("PIP_INDEX_URL", "UV_INDEX_URL", "UV_DEFAULT_INDEX", "GOPROXY", "NPM_CONFIG_REGISTRY")
 _REGISTRIES = re.compile(
