@@ -135,7 +135,7 @@ def test_a_user_of_one_namespace_gets_its_verdict_as_json(empty_apiserver, tmp_p
         ("admin", ["--namespace=typo"], 4, "the cluster has no namespace typo"),
         ("admin", ["--namespace=../secrets"], 4, "is not a name of lower-case letters"),
         ("admin", ["--namespace=shop", "--network"], 4, "--network is about the whole cluster"),
-        ("bob", [], 2, "name a namespace that the user may read by --namespace"),
+        ("bob", [], 2, "choose a readable namespace with --namespace"),
     ],
 )
 def test_what_cannot_be_checked_is_one_error(

@@ -125,7 +125,7 @@ def test_alertmanager_is_drafted_beside_a_store_that_is_not_supported(tmp_path):
         "mimir (Deployment apps/mimir)",
         "forgejo (Deployment apps/git)",
         "Talos on 1 of 2 nodes",
-        f"the programs at {APP}",
+        f"the applications at {APP}",
     ]
 
 
@@ -136,7 +136,7 @@ def test_an_object_that_one_finder_cannot_read_costs_only_its_part(monkeypatch):
     monkeypatch.setattr(draft, "given", lambda *_: WAY)
     monkeypatch.setattr(draft, "_looks", lambda *_: ())
     assert "dashboards.service" in {fact.key for fact in draft.facts_of(None, known.cluster, notes)}
-    assert "of_metrics met an object that it cannot read (KeyError)" in notes
+    assert "discover_metrics could not parse an object (KeyError)" in notes
 
 
 def test_a_silent_worker_may_be_optional():

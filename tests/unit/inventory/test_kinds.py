@@ -121,7 +121,7 @@ def test_no_domain(raw: str) -> None:
 
 def test_an_identity_is_written_as_kubernetes_writes_it() -> None:
     errors = refused(kinds.Uuid, "0C5A2F5E6A2F4A8E9A4E3C2F6D1B7E90")
-    assert errors == 'the usual form: "0c5a2f5e-6a2f-4a8e-9a4e-3c2f6d1b7e90"'
+    assert errors == 'the canonical form: "0c5a2f5e-6a2f-4a8e-9a4e-3c2f6d1b7e90"'
 
 
 @pytest.mark.parametrize("raw", [True, -1, 1.0, "1", None], ids=repr)

@@ -125,7 +125,7 @@ def test_a_key_of_a_check_is_named_in_every_other_table(tmp_path: Path, key: str
         (f"[[cluster.promised-backups]]\n{PROMISE}", '"promised_backups"'),
         (f"[cluster.promised_backups]\n{PROMISE}", "[[cluster.promised_backups]]"),
         (f"[[backups]]\n{PROMISE}", "backups: found a list"),
-        ('[[operator]]\nname = "mine"\n', "a file of its own"),
+        ('[[operator]]\nname = "mine"\n', "in a separate file"),
         ('colour = "red"\n[cluster]\nname = "home"\n', "colour: found an unknown key"),
         ("schema = 2\n", "needs a newer clusterspec"),
     ],
@@ -138,7 +138,7 @@ def test_a_check_says_what_was_meant(tmp_path: Path, text: str, said: str) -> No
 
 def test_a_file_of_another_program_is_named_and_not_refused(tmp_path: Path) -> None:
     refused, said = said_by_a_check(tmp_path, '[ungrouped.hosts.nuc]\nansible_user = "root"\n')
-    assert (refused, said.partition(": ")[2]) == (False, "no inventory has ungrouped, so that is ignored")
+    assert (refused, said.partition(": ")[2]) == (False, "ignoring unknown keys: ungrouped")
 
 
 def test_a_check_needs_no_file_or_value_that_only_a_run_reads(tmp_path: Path) -> None:

@@ -44,7 +44,7 @@ def test_a_night_is_in_a_window_that_it_touches(tmp_path: Path, end: str) -> Non
     ("end", "error"),
     [
         ("", r"maintenance\[0\]\.end"),
-        (f"end = {START}", "a window must end"),
+        (f"end = {START}", "a time after start"),
         ("end = 2027-01-24T00:00:00Z", "at most 14 days later"),
         ("end = 9999-12-31T23:59:59-12:00", "at most 14 days later"),
         ("end = 2027-01-10T12:00:00", "with its offset from UTC"),
