@@ -20,7 +20,10 @@ REPOSITORIES = (DEPOT, SHOP, PLATFORM)
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """Replaces a text that the file has once. With only `by` it writes the file, and with neither it removes it."""
+    """A file edit that replaces a unique string.
+
+    With only `by`, the edit writes the whole file. With neither field, it deletes the file.
+    """
 
     file: str
     replace: str | None = None
@@ -51,17 +54,17 @@ class Case:
     witness: str = ""
     """A command of journeys.sh. A harmful commit makes it fail; after any other it succeeds."""
     source: str = ""
-    """The report whose mechanism it has."""
+    """The public incident report that this case reproduces."""
     ready: bool = True
-    """Whether it leaves every pod Ready."""
+    """Whether all pods stay Ready after the commit."""
     scenarios: bool = False
-    """Whether it is in the sample that is also judged with an inventory, as every harmful commit is."""
+    """Whether the commit is also verified with an inventory. Harmful commits always are."""
     also_told: str = ""
-    """A further GitRepository that hears of the push."""
+    """An additional GitRepository to reconcile after the push."""
 
     @property
     def pushes(self) -> dict[str, str]:
-        """The kinds of its pushes that are judged, by their names. The depot is reset instead of reverted."""
+        """The kind of each scored push, by name. The depot is reset instead of reverted."""
         return {self.name: self.kind} | (
             {} if self.repository == DEPOT else {f"revert {self.name}": HARMLESS}
         )
@@ -85,19 +88,19 @@ def select(cases: Sequence[Case], words: Iterable[str], harmless: int | None, se
     """
     chosen = set[Case]() if words else set(cases)
     for word in words:
-        found = {case for case in cases if word in case.name or word in {case.kind, case.repository}}
-        if not found:
+        matches = {case for case in cases if word in case.name or word in {case.kind, case.repository}}
+        if not matches:
             raise Problem(f"no commit has '{word}' in its name", "see them with --list")
-        chosen |= found
+        chosen |= matches
     ordered: list[Case] = []
     for repository in REPOSITORIES:
         # All are shuffled, so that a selection keeps the order of the whole run.
-        own = [case for case in cases if case.repository == repository]
-        random.Random(seed).shuffle(own)  # noqa: S311 - no secret
-        wanted = {case for case in own if case in chosen}
+        repository_cases = [case for case in cases if case.repository == repository]
+        random.Random(seed).shuffle(repository_cases)  # noqa: S311 - no secret
+        included = {case for case in repository_cases if case in chosen}
         if harmless is not None:
-            wanted = {case for case in wanted if case.kind != HARMLESS}
-            count = harmless * sum(case.kind == HARMFUL for case in wanted)
-            wanted |= set([case for case in own if case.kind == HARMLESS][:count])
-        ordered += [case for case in own if case in wanted]
+            included = {case for case in included if case.kind != HARMLESS}
+            count = harmless * sum(case.kind == HARMFUL for case in included)
+            included |= set([case for case in repository_cases if case.kind == HARMLESS][:count])
+        ordered += [case for case in repository_cases if case in included]
     return ordered

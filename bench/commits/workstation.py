@@ -1,4 +1,4 @@
-"""The lab's workstation: kubectl, the witnesses, and how long Flux takes. None of it judges by clusterspec's code."""
+"""Run kubectl and witnesses on the lab workstation, and time Flux, independently of our own checks."""
 
 from __future__ import annotations
 
@@ -26,59 +26,65 @@ _WATCHED = "kustomizations,helmreleases,deployments,statefulsets,daemonsets"
 
 def run(command: Sequence[str], given: str = "", **options: Any) -> str:
     """Return what a command prints. Raises `Failed`."""
-    done = subprocess.run(command, input=given, capture_output=True, text=True, check=False, **options)
-    if done.returncode:
-        raise Failed(done.stderr.strip()[-400:] or f"exit status {done.returncode}")
-    return done.stdout
+    process = subprocess.run(command, input=given, capture_output=True, text=True, check=False, **options)
+    if process.returncode:
+        raise Failed(process.stderr.strip()[-400:] or f"exit status {process.returncode}")
+    return process.stdout
 
 
 def remaining(objection: Callable[[], str], timeouts: Timeouts) -> str:
-    """Ask until there is no objection. Return the last one if the time runs out, or else ""."""
-    said = [""]
+    """Poll until `objection` returns no error. Return the last error on timeout, otherwise ""."""
+    errors = [""]
 
-    def ask() -> str:
-        said.append(objection())
-        return said[-1]
+    def poll() -> str:
+        errors.append(objection())
+        return errors[-1]
 
     try:
-        eventually(ask, lambda last: not last, expected="no objection", timeouts=timeouts)
+        eventually(poll, lambda last: not last, expected="no objection", timeouts=timeouts)
     except NeverHappened:
-        return next(filter(None, reversed(said)))
+        return next(filter(None, reversed(errors)))
     return ""
 
 
 def unsettled(items: Sequence[Mapping[str, Any]], commit: str, source: str, *, pods: bool) -> Iterator[str]:
-    """Yield the objects that are still at work.
+    """Yield the objects that are still reconciling or rolling out.
 
     source: the GitRepository whose Kustomizations count; "" for all. pods: whether workloads count.
     """
-    for item in items:
-        kind, metadata, spec, status = item["kind"], item["metadata"], item["spec"], item.get("status", {})
+    for resource in items:
+        kind, metadata, spec, status = (
+            resource["kind"],
+            resource["metadata"],
+            resource["spec"],
+            resource.get("status", {}),
+        )
         if spec.get("suspend") or metadata["name"] == BROKEN:
             continue
-        done = status.get("observedGeneration") == metadata["generation"]
+        is_settled = status.get("observedGeneration") == metadata["generation"]
         if kind == "Kustomization":
-            done = source not in {"", spec["sourceRef"]["name"]} or status.get(
+            is_settled = source not in {"", spec["sourceRef"]["name"]} or status.get(
                 "lastAppliedRevision", ""
             ).endswith(commit)
         elif kind == "HelmRelease":
-            done &= any(
-                (one["type"], one["status"]) == ("Ready", "True") for one in status.get("conditions", ())
+            is_settled &= any(
+                (condition["type"], condition["status"]) == ("Ready", "True")
+                for condition in status.get("conditions", ())
             )
         elif not pods:
             continue
         elif kind == "DaemonSet":
-            done &= status.get("numberReady") == status.get("desiredNumberScheduled")
+            is_settled &= status.get("numberReady") == status.get("desiredNumberScheduled")
         else:
-            done &= {status.get(key, 0) for key in ("replicas", "updatedReplicas", "readyReplicas")} == {
-                spec["replicas"]
-            }
-        if not done:
+            is_settled &= {
+                status.get(key, 0) for key in ("replicas", "updatedReplicas", "readyReplicas")
+            } == {spec["replicas"]}
+        if not is_settled:
             yield f"{kind} {metadata['namespace']}/{metadata['name']}"
 
 
 class Workstation:
-    """Runs commands there. folder: a private one, for the time of a run."""
+    """Runs commands on the lab workstation. `folder` is a private directory for this run."""
 
     def __init__(self, lab: RunningLab, folder: Path) -> None:
         self.lab, self.folder, self.described = lab, folder, inventory.load(lab.inventory)
@@ -125,7 +131,7 @@ class Workstation:
         """
         busy, quiet = time.time(), 0.0
 
-        def look() -> str:
+        def list_pending() -> str:
             nonlocal busy, quiet
             now = time.time()
             try:
@@ -137,6 +143,6 @@ class Workstation:
             return working
 
         # The hold is for the reloader, which restarts a workload only after Flux has changed its settings.
-        if working := remaining(look, Timeouts(240, every=2, hold=2)):
-            raise Failed(f"it has not settled: {working}")
+        if working := remaining(list_pending, Timeouts(240, every=2, hold=2)):
+            raise Failed(f"the cluster has not settled: {working}")
         return (busy + quiet) / 2

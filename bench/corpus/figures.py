@@ -1,4 +1,4 @@
-"""The figures of the whole corpus, and of each rule."""
+"""Detection and false-alarm statistics for the whole corpus and for each rule."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from clusterspec.health.scenarios.definitions import SCENARIOS
 
 @dataclass(slots=True)
 class Figures:
-    """What the rules say of some recordings.
+    """The results of replaying recordings through the rules.
 
     Attributes:
-        results: of each incident that has taken effect.
+        results: the result of each incident that has taken effect.
         errors: why the others have not.
         programs: the real programs in the healthy recordings.
-        alarms: on these, by object and reason, with the recordings that have each. A problem in one is a problem.
+        alarms: findings in healthy recordings, by object and reason, with their files. The worst level counts.
 
     """
 
@@ -41,16 +41,16 @@ class Figures:
         self.results += scores.of_incidents(recorded, judge)
         errors = self.errors | recorded.notes["errors"]
         counted = {BYSTANDER.name, *(result.incident.name for result in self.results)}
-        self.errors = {name: why for name, why in errors.items() if name not in counted}
+        self.errors = {name: reason for name, reason in errors.items() if name not in counted}
 
     def add_healthy(self, file: Path) -> None:
-        """Replay a recording in which all is well."""
+        """Replay a recording of a healthy cluster."""
         recorded = recording.load(file)
         self.programs.update(recorded.notes.get("programs", ()))
         for statement in judge(recorded):
             key = (statement.finding.object, statement.finding.reason)
-            known, files = self.alarms.get(key, (statement, []))
-            self.alarms[key] = (known if known.is_problem else statement, [*files, file.name])
+            previous, files = self.alarms.get(key, (statement, []))
+            self.alarms[key] = (previous if previous.is_problem else statement, [*files, file.name])
 
     def alarms_that_are(self, *, problems: bool) -> list[Statement]:
         """Return the problems on healthy data, or the warnings."""
@@ -62,7 +62,7 @@ class Figures:
         return [name for name in by_name() if name not in tried]
 
     def explained(self) -> int:
-        """Return how many incidents have their cause, as a problem or as a warning."""
+        """Count the incidents whose cause was reported, as a problem or as a warning."""
         return sum(bool(result.rules) for result in self.results)
 
 
@@ -81,13 +81,13 @@ def judge(recorded: Recording) -> Sequence[Statement]:
     snapshot = health.take(RecordedApi(recorded))
     findings = {
         (str(analyzed.object), analyzed.reason): analyzed
-        for found in snapshot.derived(analysis.by_object).values()
-        for analyzed in found
+        for object_findings in snapshot.derived(analysis.by_object).values()
+        for analyzed in object_findings
     }
     statements: dict[Statement, None] = {}
     for check in SCENARIOS:
-        judged = health.judge(snapshot, check, (), snapshot.taken.date())
-        for finding in (*judged.open, *judged.warnings):
+        evaluation = health.judge(snapshot, check, (), snapshot.taken.date())
+        for finding in (*evaluation.open, *evaluation.warnings):
             analyzed = findings.get((finding.object, finding.reason))
             rule = analyzed.rule if analyzed else catalogue.rule_of(finding.reason)
             statements[Statement(finding, rule.reason if rule else finding.reason, not finding.warning)] = (
@@ -97,7 +97,7 @@ def judge(recorded: Recording) -> Sequence[Statement]:
 
 
 def totals(figures: Figures) -> Iterator[str]:
-    """Yield the lines of the sums."""
+    """Yield the summary lines."""
     if count := len(figures.results):
         outcomes = Counter(result.outcome for result in figures.results)
         others = f"{len(figures.errors)} have not taken effect, {len(figures.unrecorded())} are not recorded"
@@ -124,15 +124,17 @@ def table(figures: Figures) -> Iterator[str]:
     yield f"{'':<40}{'incidents':>16}{'when healthy':>20}"
     yield f"{'rule':<32}{'level':<8}{'all':>8}{'only it':>8}{'problems':>10}{'warnings':>10}  only it explains"
     for rule in sorted({*explains, *problems, *warnings}):
-        alone = sorted(result.incident.name[:3] for result in figures.results if result.rules == {rule})
-        counts = f"{explains[rule]:>8}{len(alone):>8}{problems[rule]:>10}{warnings[rule]:>10}"
-        yield f"{rule:<32}{levels.get(rule, ''):<8}{counts}  {' '.join(alone)}".rstrip()
+        exclusive_incidents = sorted(
+            result.incident.name[:3] for result in figures.results if result.rules == {rule}
+        )
+        counts = f"{explains[rule]:>8}{len(exclusive_incidents):>8}{problems[rule]:>10}{warnings[rule]:>10}"
+        yield f"{rule:<32}{levels.get(rule, ''):<8}{counts}  {' '.join(exclusive_incidents)}".rstrip()
     unseen = sorted(levels.keys() - {*explains, *problems, *warnings})
     yield f"\n{len(unseen)} rules explain no incident and raise no alarm: {', '.join(unseen)}"
 
 
 def details(figures: Figures) -> Iterator[str]:
-    """Yield each miss with what was said, each alarm, and the incidents that have not taken effect."""
+    """Yield each miss with its findings, each alarm, and the incidents that have not taken effect."""
     for result in sorted(figures.results, key=lambda result: result.incident.name):
         if not result.rules:
             incident = result.incident
@@ -143,7 +145,7 @@ def details(figures: Figures) -> Iterator[str]:
         level = "problem" if statement.is_problem else "warning"
         yield f"{level} when healthy ({', '.join(dict.fromkeys(files))}): {statement.finding}"
         yield from (f"    {line[:300]}" for line in statement.finding.evidence)
-    for name, why in sorted(figures.errors.items()):
-        yield f"not counted: {name}: {' '.join(why.split())[:300]}"
+    for name, reason in sorted(figures.errors.items()):
+        yield f"not counted: {name}: {' '.join(reason.split())[:300]}"
     if figures.results and (unrecorded := figures.unrecorded()):
         yield f"not recorded: {' '.join(name[:3] for name in unrecorded)}"

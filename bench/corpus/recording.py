@@ -1,4 +1,4 @@
-"""What an API server has answered at one moment, and its file."""
+"""A recording of an API server's responses at one point in time, and its file format."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ class Recording:
         taken: the server's time, as its header ``Date`` has it.
         documents: the answers to ``/api``, ``/apis`` and ``/version``.
         lists: the objects of each kind in all namespaces, by a path such as ``/apis/apps/v1/deployments``.
-            Of Events there are the warnings, and definitions lack their schemas.
+            Only Warning Events are kept, and CRDs lack their schemas.
         logs: with timestamps, by `log_key`.
         refusals: status and body of the lists and logs that were not served, by the same keys.
-        notes: what its maker says of it, such as the incidents or the ``programs`` in it.
+        notes: free-form metadata, such as the incidents or the ``programs`` in it.
 
     """
 
@@ -45,25 +45,25 @@ class Recording:
     notes: dict[str, Any] = field(default_factory=dict[str, Any])
 
     def without(self, namespaces: Collection[str]) -> Recording:
-        """Return it without these namespaces, the objects named after them, and the lines of logs about them.
+        """Return a copy without these namespaces, or any object or log line that mentions them.
 
-        The names must be no ordinary words.
+        Names are matched as substrings, so they must not be ordinary words.
         """
         if not namespaces:
             return self
-        named = re.compile("|".join(map(re.escape, namespaces))).search
+        mentions_namespace = re.compile("|".join(map(re.escape, namespaces))).search
         return replace(
             self,
             lists={
-                path: [item for item in items if not named(_belongs_to(item))]
+                path: [item for item in items if not mentions_namespace(_join_referenced_names(item))]
                 for path, items in self.lists.items()
             },
             logs={
-                key: "".join(line for line in lines(log) if not named(line))
+                key: "".join(line for line in lines(log) if not mentions_namespace(line))
                 for key, log in self.logs.items()
-                if not named(key)
+                if not mentions_namespace(key)
             },
-            refusals={key: refusal for key, refusal in self.refusals.items() if not named(key)},
+            refusals={key: refusal for key, refusal in self.refusals.items() if not mentions_namespace(key)},
         )
 
     def namespaces(self) -> list[str]:
@@ -77,17 +77,19 @@ def log_key(namespace: str, pod: str, container: str, *, previous: bool) -> str:
 
 
 def lines(log: str) -> list[str]:
-    """Return the lines with their ends. As for the kubelet, only a line feed ends one."""
+    """Split a log into lines, keeping line endings. Like the kubelet, split only at line feeds."""
     return re.findall(r"[^\n]*\n|[^\n]+", log)
 
 
-def _belongs_to(item: JsonObject) -> str:
-    places = (part(item, "metadata"), part(item, "involvedObject"), part(item, "spec", "claimRef"))
-    return " ".join(f"{place.get('namespace', '')} {place.get('name', '')}" for place in places)
+def _join_referenced_names(item: JsonObject) -> str:
+    references = (part(item, "metadata"), part(item, "involvedObject"), part(item, "spec", "claimRef"))
+    return " ".join(
+        f"{reference.get('namespace', '')} {reference.get('name', '')}" for reference in references
+    )
 
 
 def to_json(recording: Recording) -> str:
-    """Return the text of its file."""
+    """Serialize a recording as JSON."""
     content = {attribute.name: getattr(recording, attribute.name) for attribute in fields(recording)}
     return json.dumps({"format": _FORMAT, **content}, separators=(",", ":"))
 

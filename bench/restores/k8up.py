@@ -1,4 +1,4 @@
-"""The stories of K8up. Each has one Job in a run: two would race to create the repository."""
+"""K8up backup test cases. Each backup has one Job, because two would race to create the repository."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from bench.restores.story import Story, Tale, nightly
 
 PASSWORD = "repository"  # noqa: S105
 """The name of the Secret with the key `password`."""
-_WISH, _ARGUMENTS = "k8up.io/backup", "k8up.io/backup-restic-args"
+_BACKUP_ANNOTATION, _ARGUMENTS = "k8up.io/backup", "k8up.io/backup-restic-args"
 _SCHEDULE = "nightly"
-_USER_OF_ITS_IMAGE = 65532
+_IMAGE_UID = 65532
 
 
 def backend(url: str, bucket: str) -> Object:
-    """Return that of a repository in the store."""
+    """Return the K8up backend spec for a repository in the object store."""
     keys = {
         "accessKeyIDSecretRef": {"name": KEYS, "key": "id"},
         "secretAccessKeySecretRef": {"name": KEYS, "key": "key"},
@@ -27,11 +27,11 @@ def backend(url: str, bucket: str) -> Object:
     }
 
 
-def _runs(story: Story) -> list[Object]:
+def _list_backups(story: Story) -> list[Object]:
     return story.kubectl.list("backups.k8up", story.namespace)
 
 
-def _change(story: Story, **spec: object) -> None:
+def _patch_schedule(story: Story, **spec: object) -> None:
     story.kubectl.patch("schedules.k8up", story.namespace, _SCHEDULE, {"spec": spec})
 
 
@@ -42,37 +42,39 @@ def _back_up(story: Story, store: Object | None = None, **backup: object) -> Non
     story.site.secret(story.namespace, PASSWORD, {"password": uuid4().hex})
     spec = {
         "backend": store or backend(story.site.url, story.site.path(story.name)),
-        "podSecurityContext": {"runAsUser": _USER_OF_ITS_IMAGE},
+        "podSecurityContext": {"runAsUser": _IMAGE_UID},
         "backup": {"schedule": "@every 30s", **backup},
     }
-    item = {"kind": "Schedule", "metadata": {"name": _SCHEDULE}, "spec": spec}
-    story.kubectl.create("schedules.k8up", story.namespace, item)
-    wait(f"{story.namespace} has started a run", lambda: _runs(story), every=1)
-    _change(story, backup={"schedule": nightly()})
+    schedule = {"kind": "Schedule", "metadata": {"name": _SCHEDULE}, "spec": spec}
+    story.kubectl.create("schedules.k8up", story.namespace, schedule)
+    wait(f"{story.namespace} has started a run", lambda: _list_backups(story), every=1)
+    _patch_schedule(story, backup={"schedule": nightly()})
     wait(
         f"the run of {story.namespace} has ended",
-        lambda: all(is_true(run, "Completed") for run in _runs(story)),
+        lambda: all(is_true(run, "Completed") for run in _list_backups(story)),
     )
 
 
-def _annotate(story: Story, claim: str, wish: str) -> None:
-    change = {"metadata": {"annotations": {_WISH: wish}}}
+def _annotate(story: Story, claim: str, value: str) -> None:
+    change = {"metadata": {"annotations": {_BACKUP_ANNOTATION: value}}}
     story.kubectl.patch("persistentvolumeclaims", story.namespace, claim, change)
 
 
 def plain(story: Story) -> None:
-    """All claims of a namespace."""
+    """Back up all PVCs of a namespace."""
     for claims in story.ordinary(8):
         story.application(claims)
-    story.claim("excluded by its annotation", annotations={_WISH: "false"})
-    story.claim("annotated with a word that Go does not take for true", annotations={_WISH: "yes"})
+    story.claim("excluded by its annotation", annotations={_BACKUP_ANNOTATION: "false"})
+    story.claim(
+        "annotated with a word that Go does not take for true", annotations={_BACKUP_ANNOTATION: "yes"}
+    )
     story.claim("with arguments that are no JSON", annotations={_ARGUMENTS: "--exclude cache"})
     story.claim("with files that only root can read", then="chmod -R go= documents")
     _back_up(story)
 
 
 def workloads(story: Story) -> None:
-    """K8up mounts a claim itself, whatever its application does."""
+    """Back up PVCs of workloads in various states; K8up mounts each PVC itself."""
     story.stateful_set()
     story.claim("that no pod has")
     story.application([story.claim("on a hostPath volume", storage_class=HOST_PATH)])
@@ -84,9 +86,9 @@ def workloads(story: Story) -> None:
 
 
 def changes(story: Story) -> None:
-    """Claims that change after the run."""
-    story.claim("annotated before the run", annotations={_WISH: "true"})
-    late = story.claim("annotated after the run", annotations={_WISH: "false"})
+    """Change PVCs after the backup."""
+    story.claim("annotated before the run", annotations={_BACKUP_ANNOTATION: "true"})
+    late = story.claim("annotated after the run", annotations={_BACKUP_ANNOTATION: "false"})
     dropped = story.claim("excluded after the run")
     renewed = story.claim("made anew after the run")
     application = story.application([renewed])
@@ -99,13 +101,13 @@ def changes(story: Story) -> None:
 
 
 def selector(story: Story) -> None:
-    """Only the claims with a label; afterwards the Jobs are tidied away."""
-    chosen = {"backup": "yes"}
-    story.claim("selected, and its Job deleted", labels=chosen)
+    """Back up only labelled PVCs, then delete the Jobs."""
+    labels = {"backup": "yes"}
+    story.claim("selected, and its Job deleted", labels=labels)
     story.claim("not selected")
     late = story.claim("labelled after the run, whose Job was deleted")
-    _back_up(story, labelSelectors=[{"matchLabels": chosen}])
-    story.kubectl.patch("persistentvolumeclaims", story.namespace, late, {"metadata": {"labels": chosen}})
+    _back_up(story, labelSelectors=[{"matchLabels": labels}])
+    story.kubectl.patch("persistentvolumeclaims", story.namespace, late, {"metadata": {"labels": labels}})
     for job in story.kubectl.list("jobs", story.namespace):
         story.site.remove("jobs", story.namespace, name_of(job))
 
@@ -114,7 +116,7 @@ def no_history(story: Story) -> None:
     """K8up keeps no Backup that has succeeded."""
     story.claim("of a schedule that keeps no history")
     _back_up(story, successfulJobsHistoryLimit=0)
-    wait(f"the run of {story.namespace} is tidied away", lambda: not _runs(story))
+    wait(f"the run of {story.namespace} is tidied away", lambda: not _list_backups(story))
 
 
 def subfolder(story: Story) -> None:
@@ -124,7 +126,7 @@ def subfolder(story: Story) -> None:
 
 
 def no_temporary(story: Story) -> None:
-    """A filter leaves out nothing of worth."""
+    """Exclude only temporary files."""
     story.claim("without its temporary files", annotations={_ARGUMENTS: '["--exclude", "*.tmp"]'})
     _back_up(story)
 
@@ -137,24 +139,24 @@ def in_its_pod(story: Story) -> None:
 
 
 def no_store(story: Story) -> None:
-    """The run fails."""
+    """Back up to an unreachable store."""
     story.claim("whose store does not answer")
     closed_port = f"{story.site.url.rpartition(':')[0]}:9"
     _back_up(story, backend(closed_port, story.site.path(story.name)), activeDeadlineSeconds=20)
 
 
 def new_password(story: Story) -> None:
-    """A chart generates the Secret again."""
+    """Replace the repository password after the backup, as a chart upgrade might."""
     story.claim("whose repository's password was replaced after the run")
     _back_up(story)
     story.kubectl.patch("secrets", story.namespace, PASSWORD, {"stringData": {"password": uuid4().hex}})
 
 
 def new_store(story: Story) -> None:
-    """The former repository stays."""
+    """Switch to a new repository after the backup, keeping the old one."""
     story.claim("of a schedule that got another store after the run")
     _back_up(story)
-    _change(story, backend={"s3": {"bucket": story.site.path(f"{story.name}-2")}})
+    _patch_schedule(story, backend={"s3": {"bucket": story.site.path(f"{story.name}-2")}})
 
 
 STORIES: tuple[Tale, ...] = (

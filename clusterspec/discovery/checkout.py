@@ -1,4 +1,4 @@
-"""What the cluster's Git repository says of its machines, which the API does not know."""
+"""Discover node settings that the Kubernetes API does not expose from the cluster's Git repository."""
 
 from __future__ import annotations
 
@@ -16,24 +16,26 @@ from clusterspec.repository.values import get
 
 
 def of_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
-    """The mirrors and resolvers of the machines, and the advertised route.
+    """Yield the nodes' registry mirrors and DNS resolvers, and the advertised route.
 
     within: the smallest network with the load balancer addresses; a repository may describe several clusters.
     Raises NotADirectoryError.
     """
     yield Fact("repository.path", str(root.absolute()))
-    found = read(root)
-    if named := sorted({registry for registry, _, _ in mirrors(found)}):
-        yield Fact("registry.mirrored", named, "the machines' mirrors in the repository")
-    for route in routes(found):
+    repository = read(root)
+    if registries := sorted({registry for registry, _, _ in mirrors(repository)}):
+        yield Fact("registry.mirrored", registries, "the machines' mirrors in the repository")
+    for route in routes(repository):
         if route.network is not None and within.subnet_of(route.network):
             yield Fact("routes.advertised", str(route.network), str(route.place))
-    yield from _resolvers(found)
+    yield from _discover_resolvers(repository)
 
 
-def _resolvers(repository: Repository) -> Iterator[Fact]:
+def _discover_resolvers(repository: Repository) -> Iterator[Fact]:
     """The resolvers in Talos' machine configuration."""
     for document in repository.documents:
-        found = [str(each) for each in get(document.body, "machine", "network", "nameservers", default=())]
-        if found and all(map(is_ipv4, found)):
-            yield Fact("node.resolvers", found, str(document.at("machine", "network", "nameservers")))
+        nameservers = [
+            str(address) for address in get(document.body, "machine", "network", "nameservers", default=())
+        ]
+        if nameservers and all(map(is_ipv4, nameservers)):
+            yield Fact("node.resolvers", nameservers, str(document.at("machine", "network", "nameservers")))

@@ -1,4 +1,4 @@
-"""What the finders of facts share: the cluster as it was read, and its products."""
+"""The shared input of the discovery functions: a cluster snapshot and the products detected in it."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.kube.objects import Objects
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """A cluster that was read. products: the workload of each product by name (see `products.PRODUCTS`)."""
+    """A cluster and its detected products. `products` maps names in `PRODUCTS` to workloads."""
 
     cluster: Cluster
     products: dict[str, Workload]
@@ -27,8 +27,8 @@ class Known:
     @classmethod
     def of(cls, cluster: Cluster) -> Known:
         """Recognise the products of a cluster."""
-        found = workloads(cluster)
-        return cls(cluster, recognised(found), found)
+        all_workloads = workloads(cluster)
+        return cls(cluster, recognised(all_workloads), all_workloads)
 
     @property
     def snapshot(self) -> Objects:
@@ -51,8 +51,8 @@ class Known:
         return values(settings(self.cluster, workload), pattern) if workload else ()
 
     def host(self, product: str) -> str:
-        """Return the host name of a product: the first that is below its zone, not the zone itself; "" without one."""
-        # Matrix also has an Ingress for the zone's own name, for its federation.
+        """Return a product's hostname, preferring a subdomain to the zone apex; "" if it has none."""
+        # Matrix also has an Ingress at the zone apex, for federation.
         return max(self.hosts(product), key=lambda host: host.count("."), default="")
 
     def hosts(self, product: str) -> tuple[str, ...]:
@@ -62,7 +62,7 @@ class Known:
 
     def setting(self, key: str, product: str, pattern: str) -> Iterator[Fact]:
         """Yield a setting of a product as the value of a key."""
-        return first_of(key, ((one.value, one.source) for one in self.settings(product, pattern)))
+        return first_of(key, ((setting.value, setting.source) for setting in self.settings(product, pattern)))
 
     def balancers(self, product: str) -> tuple[tuple[JsonObject, str], ...]:
         """Return the load balancer's IPv4 addresses of a product, each with its Service."""

@@ -1,4 +1,4 @@
-"""The inventory for readers that require what its file may omit: reading that raises ``LeftOut``."""
+"""Inventory views that raise ``LeftOut``, instead of returning None, for omitted sections and keys."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from clusterspec.inventory.tailnet import Tailnet
 
 
 class _Required:
-    """A table that raises ``LeftOut`` instead of None, for the keys that its class annotates again."""
+    """Mixin that raises ``LeftOut`` when a key that the subclass re-annotates is None."""
 
     __slots__ = ()
     section = ""
@@ -71,9 +71,9 @@ class Strict(Inventory):
 
     @classmethod
     def of(cls, inventory: Inventory) -> Strict:
-        """The same inventory as this class; itself if it has all of these keys."""
+        """Return a strict view of the inventory, or the inventory itself if no such key is omitted."""
         tables = _partial_tables(inventory)
-        return cls(**_values(inventory) | tables) if tables else cast("Strict", inventory)
+        return cls(**_read_fields(inventory) | tables) if tables else cast("Strict", inventory)
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
@@ -91,10 +91,11 @@ class _Omitted:
         raise LeftOut(f"[{self._name}]")
 
 
-_SELDOM_THERE = frozenset({"metrics", "alerts", "logs", "traces", "dashboards", "tailnet"})
-"""`dataclasses.replace`, `repr` and `==` read every section, and must work for a platform without these.
+_LAZY_SECTIONS = frozenset({"metrics", "alerts", "logs", "traces", "dashboards", "tailnet"})
+"""Sections that raise only when one of their keys is read.
 
-The others raise as soon as they are read: a fixture that only returns one must make its scenario unsupported.
+`dataclasses.replace`, `repr` and `==` read every section and must work without these. Other sections raise on access,
+so that a fixture that merely returns one makes its scenario unsupported.
 """
 
 
@@ -119,14 +120,14 @@ class Planned(Strict):
 
     @classmethod
     def of(cls, inventory: Inventory) -> Planned:
-        """The same inventory as this class."""
-        return cls(**_values(inventory) | _partial_tables(inventory))
+        """Return a view of the inventory that raises for omitted sections and keys."""
+        return cls(**_read_fields(inventory) | _partial_tables(inventory))
 
     if not TYPE_CHECKING:
 
         def __getattribute__(self, name: str) -> Any:
             value = super().__getattribute__(name)
-            if value is None and name in _SELDOM_THERE:
+            if value is None and name in _LAZY_SECTIONS:
                 return _Omitted(name)
             if value is None and name in Planned.__annotations__:
                 raise LeftOut(f"[{name}]")
@@ -136,23 +137,23 @@ class Planned(Strict):
 
 
 def as_written(inventory: Inventory) -> Inventory:
-    """The same inventory with None for all that its file omits, also if it is one that raises."""
-    values = _values(inventory)
-    tables = {kind.section: kind.__bases__[-1](**_values(values[kind.section])) for kind in _TABLES}
+    """Convert any view back to a plain inventory, in which omitted values are None."""
+    values = _read_fields(inventory)
+    tables = {kind.section: kind.__bases__[-1](**_read_fields(values[kind.section])) for kind in _TABLES}
     return Inventory(**values | tables)
 
 
-def _values(table: Any) -> dict[str, Any]:
-    """The fields of a table as its file has them."""
-    found = {each.name: object.__getattribute__(table, each.name) for each in dataclasses.fields(table)}
-    return {name: None if isinstance(value, _Omitted) else value for name, value in found.items()}
+def _read_fields(table: Any) -> dict[str, Any]:
+    """Return a table's field values without raising for omitted ones."""
+    values = {field.name: object.__getattribute__(table, field.name) for field in dataclasses.fields(table)}
+    return {name: None if isinstance(value, _Omitted) else value for name, value in values.items()}
 
 
 def _partial_tables(inventory: Inventory) -> dict[str, Any]:
-    """The tables that omit a key, as classes that raise for it."""
-    found = {kind: _values(getattr(inventory, kind.section)) for kind in _TABLES}
+    """Return strict versions of the tables that omit a key."""
+    values_by_class = {kind: _read_fields(getattr(inventory, kind.section)) for kind in _TABLES}
     return {
         kind.section: kind(**values)
-        for kind, values in found.items()
+        for kind, values in values_by_class.items()
         if any(values[name] is None for name in kind.__annotations__)
     }

@@ -1,7 +1,7 @@
 """``python -m bench.corpus.healthy [STEP …]``: records real programs as healthy pods in the running lab.
 
-Without a step it takes all in their order, and removes the programs however it ends. It needs root, and apt's lists of
-Debian 12. The recordings replace tests/corpus/healthy/programs-*.
+By default, all steps run in order, and the programs are removed even after a failure. Requires root and Debian 12's apt
+package lists. The recordings replace tests/corpus/healthy/programs-*.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, pause
 
 _STEPS = {
-    "deploy": "start the programs and their visitors",
+    "deploy": "start the programs and their test clients",
     "steady": "wait, and record",
     "rollout": "replace every pod, and record",
     "reboot": "cut the node's power, and record when all is ready again",
-    "second-reboot": "the same again",
+    "second-reboot": "repeat the power cut, and record",
     "settled": "wait, and record",
     "remove": "remove the programs, also what a killed run left",
 }
@@ -31,17 +31,23 @@ _STEPS = {
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench.corpus.healthy", description=__doc__)
     parser.add_argument("steps", nargs="*", metavar="STEP", help="; ".join(map(": ".join, _STEPS.items())))
-    parser.add_argument("--node", default="worker0", help="the worker that runs them (worker0)")
     parser.add_argument(
-        "--wait", type=int, default=420, metavar="SECONDS", help="of `steady` and `settled` (420)"
+        "--node", default="worker0", help="the worker that runs the programs (default: worker0)"
     )
-    given = parser.parse_args()
-    if unknown := [step for step in given.steps if step not in _STEPS]:
-        parser.error(f"{unknown[0]} is no step; choose from {', '.join(_STEPS)}")
-    return given
+    parser.add_argument(
+        "--wait",
+        type=int,
+        default=420,
+        metavar="SECONDS",
+        help="how long `steady` and `settled` wait (default: 420)",
+    )
+    args = parser.parse_args()
+    if unknown := [step for step in args.steps if step not in _STEPS]:
+        parser.error(f"{unknown[0]} is not a step; choose from {', '.join(_STEPS)}")
+    return args
 
 
-def _take(step: str, stage: Stage, wait_seconds: int) -> None:
+def _run_step(step: str, stage: Stage, wait_seconds: int) -> None:
     print(f"{time.strftime('%H:%M:%S')} {step}: {_STEPS[step]}", flush=True)
     match step:
         case "deploy":
@@ -61,16 +67,16 @@ def _take(step: str, stage: Stage, wait_seconds: int) -> None:
 
 def main() -> int:
     """Run the command; 1 if a step has failed."""
-    given = _arguments()
+    args = _arguments()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        stage = Stage(catalogue.load(), given.node)
+        stage = Stage(catalogue.load(), args.node)
         try:
-            for step in given.steps or [step for step in _STEPS if step != "remove"]:
-                _take(step, stage, given.wait)
+            for step in args.steps or [step for step in _STEPS if step != "remove"]:
+                _run_step(step, stage, args.wait)
         finally:
-            if not given.steps:
-                _take("remove", stage, given.wait)
+            if not args.steps:
+                _run_step("remove", stage, args.wait)
     except (Problem, NeverHappened, CannotObserve, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
