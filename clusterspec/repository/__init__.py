@@ -1,5 +1,5 @@
-"""The owner's repository, read and held against the architecture decisions. No cluster is needed.
+"""Static checks of a GitOps repository (``clusterspec decisions``). No cluster is needed.
 
-``reading/`` observes (files become typed values with file and line), ``rules/`` judges (one file a decision), and
-``audit.py`` brings the two together. Nothing here changes the repository, and nothing is fetched.
+``reading/`` parses files into typed values with file and line, ``rules/`` has one module per rule, and ``audit.py``
+runs the rules. Nothing here modifies the repository or fetches anything.
 """

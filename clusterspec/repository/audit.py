@@ -1,4 +1,4 @@
-"""A repository, rules and waivers → a judgement of each rule."""
+"""Run rules against a repository, apply the waivers, and return a result for each rule."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from clusterspec.repository.waivers import UNREAD, Waiver, WaiverProblem, Waiver
 
 IN_BASELINE, EXCLUDED = "it is in the baseline", "its file is excluded"
 EARLIER = "it was there before the change"
-"""The reasons of what is permitted without a waiver."""
+"""Reasons for accepting a finding that has no explicit waiver."""
 
 
 class Verdict(Enum):
@@ -41,10 +41,10 @@ class Verdict(Enum):
 class Judgement:
     """The result of one rule.
 
-    ``findings`` are all violations without a waiver; ``unsure`` and ``unread`` make it unknown. ``waived`` are the
-    others, each with its waiver. ``why``: why the rule does not apply, or its exception. ``outside`` is what the rule
-    does not judge, since something beyond the files may define it. With ``warns``, the findings are warnings,
-    and leave the verdict alone.
+    ``findings`` are the unwaived violations, and ``waived`` pairs the others with their waivers. Entries in
+    ``unsure`` or ``unread`` make the verdict unknown. ``why`` explains why the rule does not apply, or describes its
+    exception. ``outside`` lists references that were not checked because they may be defined outside the repository.
+    With ``warns``, the findings are warnings and do not affect the verdict.
     """
 
     rule: Decision
@@ -63,7 +63,7 @@ class Judgement:
 class Audit:
     """The results by rule, unreadable files, and waivers to correct.
 
-    ``mended`` counts the entries of the baseline that nothing needs.
+    ``mended`` counts the baseline entries that no longer match a finding.
     """
 
     repository: Repository
@@ -75,7 +75,7 @@ class Audit:
 
     @property
     def summary(self) -> str:
-        """What was read, in one line."""
+        """A one-line count of the files and objects that were read."""
         read = self.repository
         judged = {one.file for one in read.manifests}
         parts = {
@@ -85,7 +85,7 @@ class Audit:
             "objects": len(read.objects),
             "objects of charts": len(read.charted),
             "objects that nothing applies": len(read.unused),
-            "objects of examples, judged only for secrets": sum(
+            "example objects, checked only for secrets": sum(
                 one.file not in judged and bool(NOT_APPLIED.search(one.file)) for one in read.written
             ),
             "Flux Kustomizations": len(read.kustomizations),
@@ -98,19 +98,19 @@ class Audit:
 def audit(repository: Repository, rules: Iterable[Decision], waivers: Waivers, today: date) -> Audit:
     """Check every rule."""
     permits = _Permits(waivers)
-    every = [(each, permits.of(UNREAD, each)) for each in repository.unread]
+    every = [(each, permits.find_waiver(UNREAD, each)) for each in repository.unread]
     unread = tuple(each for each, waiver in every if waiver is None)
     waived = tuple((each, waiver) for each, waiver in every if waiver is not None)
     judgements = {rule.slug: _judge(rule, repository, unread, permits) for rule in rules}
     problems = waivers.problems(permits.used, judgements, today)
-    # A rule that is off reads nothing, and says nothing of its entries.
+    # A disabled rule reads nothing, so its baseline entries cannot be counted as fixed.
     checked = {UNREAD, *(slug for slug, judged in judgements.items() if judged.rule.reads)}
     mended = sum(count for entry, count in permits.left.items() if entry.rule in checked)
     return Audit(repository, judgements, unread, waived, problems, mended)
 
 
 class _Permits:
-    """Hands out what is permitted, and remembers what was needed."""
+    """Matches findings to waivers, exclusions and the baseline, and tracks which entries were used."""
 
     def __init__(self, waivers: Waivers) -> None:
         self._waivers = waivers
@@ -118,7 +118,7 @@ class _Permits:
         self.left = Counter(waivers.baseline)
         self._earlier = Counter(waivers.earlier)
 
-    def of(self, rule: str, each: Violation | Unsure | Unread) -> Waiver | None:
+    def find_waiver(self, rule: str, each: Violation | Unsure | Unread) -> Waiver | None:
         was_there = self._was_there(rule, each)
         if waiver := self._waivers.of_finding(rule, each.object):
             self.used.add(waiver)
@@ -152,7 +152,7 @@ def _judge(
         frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
         where = f"line {frames[-1].f_lineno} of {frames[-1].f_code.co_filename}"
         why = f"the rule itself broke: {type(error).__name__}: {error} ({where})"
-        # What it had in its hands tells the user which file to look at.
+        # The object that the rule was processing tells the user which file to look at.
         held = (each for frame in reversed(frames) for each in frame.f_locals.values())
         place = next((each.at() for each in held if isinstance(each, Object | Document | Block)), Place("."))
         judged = Judgement(rule, Verdict.UNKNOWN, unsure=(Unsure(place, place.file, why),), why=why)
@@ -161,7 +161,7 @@ def _judge(
 
 @contextmanager
 def _deadline() -> Generator[None]:
-    """End a rule that has used up its processor time. Only the main thread gets signals."""
+    """Interrupt a rule that exceeds its CPU time limit. Only the main thread receives signals."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return
@@ -193,7 +193,7 @@ def _hold(rule: Decision, repository: Repository, unread: tuple[Unread, ...], pe
     for each in sorted(set(rule.check(repository)), key=lambda one: (one.place, one.object, str(one))):
         if isinstance(each, Violation) and each.unread is not None and each.unread not in unread:
             continue
-        if waiver := permits.of(rule.slug, each):
+        if waiver := permits.find_waiver(rule.slug, each):
             waived.append((each, waiver))
         elif each.minor and rule.lenient:
             continue

@@ -1,4 +1,4 @@
-"""What a repository automates."""
+"""Find the Terraform blocks that create tailnet auth keys."""
 
 from __future__ import annotations
 
@@ -21,6 +21,6 @@ def key_blocks(repo: Repository) -> dict[str, tuple[str, ...]]:
 
 
 def _text(block: Block) -> str:
-    """Its strings, and those of the blocks in it, such as provisioners."""
+    """Join all strings of a block and of its nested blocks, such as provisioners."""
     own = (value for _, value in walk(block.body) if isinstance(value, str))
     return " ".join((*own, *map(_text, block.blocks)))

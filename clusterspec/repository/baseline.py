@@ -1,6 +1,7 @@
-"""The baseline: the findings that a repository had when it began to be checked. Only others fail a run.
+"""The baseline file: findings that existed when checking began. Only new findings fail a run.
 
-An entry has no line, so that it survives changes around it.
+Entries have no line numbers, so they survive unrelated edits. They do contain the object name and a hash of the
+message (``Violation.found``, ``Unsure.why`` or ``Unread.why``): rewording either invalidates users' baselines.
 """
 
 from __future__ import annotations
@@ -25,11 +26,11 @@ FORMAT = Format("baseline")
 _CHANGES = re.compile(
     r"(?<=\.yaml):\d+|(?<=\.yml):\d+| and \d+ more$|, and there is .*|: not rendered here: .*|\b0xc[0-9a-f]{9}\b"
 )
-"""What a finding says of its surroundings, and the addresses in memory that Kustomize prints."""
+"""Message parts that are not hashed: context such as line numbers, and memory addresses from Kustomize."""
 
 
 class Entry(NamedTuple):
-    """One finding. ``digest`` stands for what was found."""
+    """One accepted finding. ``digest`` is a hash of its message."""
 
     rule: str
     file: str
@@ -38,16 +39,16 @@ class Entry(NamedTuple):
 
 
 def entry(rule: str, each: Violation | Unsure | Unread) -> Entry:
-    """The entry of a finding."""
+    """Return the baseline entry that matches a finding."""
     said = _CHANGES.sub("", each.found if isinstance(each, Violation) else each.why)
     digest = hashlib.sha256(paths.shown(said).encode()).hexdigest()[:12]
     return Entry(rule, paths.shown(each.place.file), paths.shown(_CHANGES.sub("", each.object)), digest)
 
 
 def identity(rule: str, each: Violation | Unsure | Unread) -> Entry:
-    """What makes a finding the same as one of another commit: not its file, which may have moved.
+    """Return a key that identifies a finding across commits. The key omits the file, which may have moved.
 
-    Something unread is another one if its text has changed: then the change itself was not read.
+    Unreadable input gets a new key when its text changes, because the change itself was then not checked.
     """
     found = entry(rule, each)
     if isinstance(each, Unread):
@@ -60,7 +61,7 @@ def load(path: Path, shown: str) -> Counter[Entry]:
     document = stored.toml(path, shown, FORMAT, stored.LARGEST)[0]
     listed = document.pop("findings", None)
     if document or not isinstance(listed, list) or not all(map(_is_entry, listed)):
-        raise stored.BadFile(f"{shown}: it is no baseline; --write-baseline writes it anew")
+        raise stored.BadFile(f"{shown}: not a valid baseline; regenerate it with --write-baseline")
     return Counter(Entry(**each) for each in listed)
 
 
@@ -73,7 +74,7 @@ def _is_entry(table: object) -> bool:
 
 
 def write(path: Path, entries: Iterable[Entry]) -> None:
-    """Write a baseline, a sorted line for each finding, whole or not at all. Raises ``OSError``."""
+    """Write a baseline atomically, with one sorted line per finding. Raises ``OSError``."""
     rows = (
         ", ".join(f"{key} = {json.dumps(value, ensure_ascii=False)}" for key, value in each._asdict().items())
         for each in sorted(entries)
@@ -84,4 +85,4 @@ def write(path: Path, entries: Iterable[Entry]) -> None:
         "findings = [",
     ]
     text = "\n".join([*lines, *(f"  {{ {row} }}," for row in rows), "]\n"])
-    atomic.write(path, text.replace("\x7f", "\\u007f").encode())  # JSON leaves it, TOML refuses it.
+    atomic.write(path, text.replace("\x7f", "\\u007f").encode())  # TOML rejects an unescaped DEL.

@@ -1,4 +1,4 @@
-"""The decisions in words: the title and the reason of each rule's scenario."""
+"""Read the title and rationale of each repository rule from its Gherkin scenario."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ _DECISION = re.compile(r"Scenario: (.+)\n +(.+)\n +Then the repository has no vi
 _NOT_COVERED = re.compile(r"Not covered: (.+)")
 OF_A_CHANGE = {
     "data-is-kept": (
-        "A change deletes no claim, database or namespace",
-        "Flux, Argo CD and Helm delete what leaves their manifests, and a revert does not bring the data back.",
+        "A change deletes no PVC, database or namespace",
+        "Flux, Argo CD and Helm delete objects that are removed from Git, and a revert does not restore the data.",
     ),
     "fields-can-change": (
         "A change leaves immutable fields alone",
-        "The API server refuses the update, and with it whatever is applied together with it.",
+        "The API server rejects the update, which also blocks everything that is applied with it.",
     ),
 }
 """The rules of ``--against``. They have no scenario, as a run of the specification has no earlier commit."""
@@ -31,16 +31,16 @@ def _texts() -> tuple[str, ...]:
 
 @cache
 def decisions() -> Mapping[str, tuple[str, str]]:
-    """The decision and its rationale, by the rule that checks it: title and description of its scenario."""
+    """Map each rule name to the title and description of its scenario."""
     return {rule: (title, why) for text in _texts() for title, why, rule in _DECISION.findall(text)}
 
 
 def described(rule: str) -> tuple[str, str]:
-    """The decision and the rationale of any rule."""
+    """Return the title and rationale of a rule, including the rules of ``--against``."""
     return OF_A_CHANGE.get(rule) or decisions()[rule]
 
 
 def not_covered(rule: str) -> str:
-    """What the feature of a rule leaves out."""
+    """Return the "Not covered" note from a rule's feature file."""
     text = next(each for each in _texts() if f"no violation of {rule}\n" in each)
     return found[1] if (found := _NOT_COVERED.search(text)) else ""

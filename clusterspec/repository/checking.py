@@ -1,4 +1,4 @@
-"""A checkout, judged by its own settings, waivers and baseline: what the command and pytest share."""
+"""Load a checkout's settings, waivers and baseline, and run its checks. Shared by the CLI and pytest."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from clusterspec.repository.waivers import Waivers
 STAGED = "staged"
 """The kind of the temporary folders in which a repository is rendered."""
 _HELD_BY_A_BASELINE = {"jobs-run-once", "timeouts-nest", "tls-is-verified", "wait-or-health-checks"}
-"""They were on by default when such a baseline was written, which means that further findings fail."""
+"""Rules that used to be enabled by default. They stay enabled for a baseline that has entries for them."""
 
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """What a repository is held against: every rule, switched on or not, and what is permitted."""
+    """The configuration of an audit: all rules, enabled or not, and the accepted findings."""
 
     root: Path
     rules: tuple[Decision, ...]
@@ -37,7 +37,7 @@ class Terms:
         return {kind for each in self.rules for kind in each.reads}
 
     def read(self, temporary: Path | None = None) -> Repository:
-        """Read what the rules need."""
+        """Parse the files that the rules need."""
         return read(self.root, temporary, self.kinds)
 
     def judge(self, repository: Repository) -> Audit:
@@ -47,12 +47,12 @@ class Terms:
 
 
 def terms(root: Path, of_waivers: Path, of_baseline: Path | None, enable: Iterable[str] = ()) -> Terms:
-    """Read the settings, and the other two files if they exist. Raises ``stored.BadFile``."""
+    """Load the settings, waivers and baseline, where they exist. Raises ``stored.BadFile``."""
     own = root / settings.NAME
     chosen = settings.load(own, discover()) if own.exists() else Settings()
     allowed = waivers.load(of_waivers, _shown(root, of_waivers)) if of_waivers.exists() else Waivers()
     enable = (*enable, *held_by(of_baseline))
-    # Who waives a violation of a rule holds the rule.
+    # A waiver for a rule implicitly enables that rule.
     chosen = replace(chosen, enable=(*chosen.enable, *enable, *(each.rule for each in allowed.waivers)))
     found = Terms(
         root, chosen.applied(discover().values()), replace(allowed, excluded=chosen.exclude), chosen.provided
@@ -61,7 +61,7 @@ def terms(root: Path, of_waivers: Path, of_baseline: Path | None, enable: Iterab
 
 
 def held_by(of_baseline: Path | None) -> set[str]:
-    """The rules that are off by default, and stay on for a baseline that has accepted findings of theirs."""
+    """Return the optional rules that stay enabled because the baseline has entries for them."""
     try:
         entries = baseline.load(of_baseline, baseline.NAME) if of_baseline else ()
     except stored.BadFile:
@@ -70,7 +70,7 @@ def held_by(of_baseline: Path | None) -> set[str]:
 
 
 def with_baseline(found: Terms, file: Path) -> Terms:
-    """The same with this baseline. Raises ``stored.BadFile``."""
+    """Return a copy of the configuration with the baseline from ``file``. Raises ``stored.BadFile``."""
     return replace(
         found, waivers=replace(found.waivers, baseline=baseline.load(file, _shown(found.root, file)))
     )
@@ -81,6 +81,6 @@ def _shown(root: Path, file: Path) -> str:
 
 
 def decisions(checked: Audit) -> Iterator[model.Decision]:
-    """The rules as reports have them."""
+    """Convert the audited rules to the report model."""
     for slug, each in checked.judgements.items():
         yield model.Decision(slug, *catalogue.described(slug), each.rule.incident)

@@ -1,4 +1,4 @@
-"""The checks of decisions, and their violations; ``discover`` loads all modules of ``rules/``."""
+"""Types for repository rules and their findings. ``discover`` loads the rules from ``rules/``."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cache
 
-from clusterspec.repository import rules as rules_room
+from clusterspec.repository import rules as rules_package
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import Place, Unread
 
@@ -18,14 +18,19 @@ FLUX = "kustomize.toolkit.fluxcd.io/v"
 
 @dataclass(frozen=True, slots=True, order=True)
 class Violation:
-    """Its place and object, what was found, and what would satisfy the decision.
+    """A rule violation in a repository.
 
-    ``object`` is a short stable name ("Deployment default/web", "Kustomization flux-system/vault"): waivers use it.
-    ``aspect`` names the requirement that is violated, where a rule has several with different causes. Violations
-    with the same ``cause`` are mended at once, and listed as one. ``unread`` is what could not be read because of
-    this violation: only one of the two is listed, and whoever has accepted that one has accepted both. A ``minor`` one
-    does no harm that an owner would act on, and counts only where its rule is enabled by name. ``habit`` names what a
-    repository may do throughout, such as leaving images unpinned: many causes of one habit are listed as one too.
+    Attributes:
+        place: The file and line.
+        object: A short, stable name such as "Deployment default/web". Waivers and baselines match on it.
+        found: The observation. Baselines store a hash of this text, so do not reword it.
+        would_satisfy: The expected state, as a noun phrase.
+        aspect: The violated requirement, if the rule has several with different causes.
+        cause: Violations with the same cause share a fix and are listed as one.
+        unread: Input that is unreadable because of this violation. Only one of the two is listed, and
+            accepting the unreadable input accepts both.
+        minor: The violation is mostly harmless, and counts only if its rule is enabled by name.
+        habit: A repository-wide practice, such as unpinned images. Many cases of it are listed as one.
     """
 
     place: Place
@@ -44,9 +49,9 @@ class Violation:
 
 @dataclass(frozen=True, slots=True, order=True)
 class Unsure:
-    """An object that a rule cannot judge, because the files leave a value open.
+    """An object that a rule cannot check, because the files do not determine a value.
 
-    One that is ``outside`` the rule is counted, and leaves the verdict as it is.
+    With ``outside``, the object is out of the rule's scope: it is counted, but does not affect the verdict.
     """
 
     place: Place
@@ -67,21 +72,22 @@ def applies_always(_: Repository) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """The check of one decision.
+    """A repository rule. Its scenario in ``features/decisions/repository/`` gives the title and rationale.
 
-    Its scenario in ``features/decisions/repository/`` has the decision and the reason. ``incident`` is the slug of the
-    incident that it prevents. ``reads``: the kinds of files (``values.KINDS``) that it needs. ``applies`` returns why
-    the rule does not apply ("no Flux Kustomization here"), or "". ``check`` yields every violation.
-
-    ``signs`` is a pattern that the text of an unread file has if it can hide a violation; without one, any can. A rule
-    ``of_flux`` only looks at what Flux applies. An ``optional`` one is a decision of this platform, or finds what most
-    owners leave as it is: a repository switches it on. A ``lenient`` one leaves out its minor violations.
-
-    A rule ``only_where_read`` holds wherever all that could define an object or a value was read. All that it is
-    unsure of is outside it.
-
-    One that ``warns`` was right in under 90 % of its lines on repositories that it was not written from. Its violations
-    fail nothing, unless it is enabled by name or a change has brought them.
+    Attributes:
+        slug: The rule name.
+        check: Yields every violation.
+        reads: The kinds of files (``values.KINDS``) that the rule needs.
+        incident: The slug of the incident that the rule prevents.
+        applies: Returns why the rule does not apply ("no Flux Kustomization here"), or "".
+        signs: A regex that matches unreadable files that could hide a violation. If empty, all could.
+        of_flux: The rule checks only objects that Flux applies.
+        optional: Disabled by default, because it is platform-specific or most owners ignore its findings.
+        lenient: Minor violations are omitted.
+        only_where_read: The rule covers a reference only if everything that could define it was read.
+            ``Unsure`` results do not affect the verdict.
+        warns: The rule's precision on held-out repositories was under 90%. Violations are warnings, unless
+            the rule is enabled by name or the change under review introduced them.
     """
 
     slug: str
@@ -97,7 +103,7 @@ class Decision:
     warns: bool = False
 
     def is_hidden_by(self, unread: Unread) -> bool:
-        """Whether a violation may be in something unread."""
+        """Whether unreadable input could hide a violation of this rule."""
         if unread.kind not in self.reads or unread.text == "":
             return False
         if self.of_flux and (FLUX in unread.text if unread.text else unread.kind == "yaml"):
@@ -108,7 +114,7 @@ class Decision:
 
 
 def kinds(*names: str) -> str:
-    """The ``signs`` of objects of these kinds."""
+    """Return a ``signs`` pattern that matches manifests of these kinds."""
     return rf"\bkind\W{{1,12}}(?:{'|'.join(names)})\b"
 
 
@@ -116,10 +122,10 @@ def kinds(*names: str) -> str:
 def discover() -> Mapping[str, Decision]:
     """All rules by slug, in the order of their files. Raises ``ValueError`` for a module without its rule."""
     found: dict[str, Decision] = {}
-    for module in pkgutil.iter_modules(rules_room.__path__):
+    for module in pkgutil.iter_modules(rules_package.__path__):
         if module.name.startswith("_"):
             continue
-        rule = getattr(importlib.import_module(f"{rules_room.__name__}.{module.name}"), "DECISION", None)
+        rule = getattr(importlib.import_module(f"{rules_package.__name__}.{module.name}"), "DECISION", None)
         slug = module.name.replace("_", "-")
         if not isinstance(rule, Decision) or rule.slug != slug:
             raise ValueError(f"repository/rules/{module.name}.py holds no DECISION with the slug {slug}")

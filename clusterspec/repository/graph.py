@@ -1,4 +1,4 @@
-"""The Kustomizations of a cluster as a graph: how deep each stands, and which chain takes longest."""
+"""The dependency graph of a cluster's Flux Kustomizations, with depths and the critical path."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ Key = tuple[str, str]
 class Node:
     """One Kustomization.
 
-    ``depth`` counts the dependencies that come before it one after the other, from 0. ``missing`` names one that is
-    depended on and is not there. ``seconds`` is how long Flux waits for it at most.
+    ``depth`` is the length of its longest dependency chain, from 0. ``missing`` marks a dependency that does not
+    exist. ``seconds`` is its effective timeout.
     """
 
     name: str
@@ -29,9 +29,9 @@ class Node:
 
 @dataclass(frozen=True, slots=True)
 class Graph:
-    """The graph of one cluster. ``edges`` go from what must be ready to what waits for it.
+    """The graph of one cluster. ``edges`` go from a dependency to its dependent.
 
-    ``critical`` is the chain whose timeouts add up to the most, in its order; ``seconds`` is that sum.
+    ``critical`` is the path with the largest sum of timeouts, in order, and ``seconds`` is that sum.
     """
 
     cluster: str
@@ -42,7 +42,7 @@ class Graph:
 
 
 def of(cluster: Cluster) -> Graph:
-    """Draw the graph of a cluster; its root, which yields all the others, is not among them."""
+    """Build the dependency graph of a cluster, without its root Kustomization."""
     members = {one.key: one for one in cluster.kustomizations if one.key != cluster.root.key}
     wants = {key: [(each.namespace, each.name) for each in one.depends_on] for key, one in members.items()}
     missing = {target for targets in wants.values() for target in targets if target not in members}
@@ -72,7 +72,7 @@ def of(cluster: Cluster) -> Graph:
 
 
 def _ordered(wants: Mapping[Key, Iterable[Key]]) -> tuple[list[Key], frozenset[Key]]:
-    """What comes before what; those on a cycle come last, in the order of their names."""
+    """Return the nodes in dependency order, breaking cycles, and the set of nodes that are on a cycle."""
     wants = {key: list(targets) for key, targets in wants.items()}
     cyclic: set[Key] = set()
     while True:
@@ -102,6 +102,6 @@ def _chain(whole: Mapping[Key, float], through: Mapping[Key, Key | None]) -> lis
 
 
 def _name(key: Key, everything: Iterable[Key]) -> str:
-    """The name alone, unless there are several of it or it lives in another namespace than most."""
+    """Return the name of a node, with the namespace only if the name is ambiguous."""
     same = [each for each in everything if each[1] == key[1]]
     return key[1] if len(same) == 1 else "/".join(key)

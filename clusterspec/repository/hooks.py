@@ -1,4 +1,4 @@
-"""Tries the hooks of a repository, by commits in a copy of its files that has neither a remote nor a history."""
+"""Test a repository's Git hooks by committing in a scratch copy that has no remote and no history."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _SETTINGS = {
 }
 _MESSAGE = "test: try the hooks"
 _SHOWN = 600
-"""Characters of the hooks' output."""
+"""Maximum number of characters of hook output to report."""
 _FOLDER = """\
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
@@ -56,7 +56,7 @@ class Commit:
 
 
 def model(repository: Repository) -> FluxKustomization | None:
-    """Return a Kustomization beside which further ones can be added: it is applied, and has a folder of objects."""
+    """Return a Kustomization to use as a template for new ones: Flux applies it, and it has no children."""
     above = {each.object.renderer for each in repository.kustomizations}
     found = (
         each
@@ -69,7 +69,10 @@ def model(repository: Repository) -> FluxKustomization | None:
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """The copy. beside: the model of the two Kustomizations that its commits add. All methods raise CannotObserve."""
+    """A scratch copy of the repository. All methods may raise CannotObserve.
+
+    ``beside`` is the template for the two Kustomizations that the test commits add.
+    """
 
     operator: Operator
     folder: Path
@@ -84,7 +87,7 @@ class Copy:
         for name, value in _SETTINGS.items():
             self._git("config", name, value)
         self._git("add", "--all", "--force")
-        # Not even a hook of the user's own settings sees the first commit.
+        # Disable all hooks for the initial commit, including the user's global hooks.
         self._git("-c", "core.hooksPath=/dev/null", "commit", "--quiet", f"--message={_MESSAGE}")
         self.operator.require(self.operator.repository.install_hooks, self.folder)
 
@@ -99,7 +102,7 @@ class Copy:
         return self._commit(files)
 
     def share_a_name(self) -> Commit:
-        """Commit the name of the first ConfigMap for the second. Nothing else changes that a hook could refuse."""
+        """Commit a rename of the second ConfigMap to the first one's name, and nothing else a hook could reject."""
         file = f"{self._path(SECOND)}/settings.yaml"
         return self._commit({file: (self.folder / file).read_text(encoding="utf-8").replace(SECOND, FIRST)})
 

@@ -1,4 +1,4 @@
-"""The results of an audit as reports have them: one cause is one finding, with a count."""
+"""Convert audit results to the report model. Findings with the same cause become one entry with a count."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _WANTED: Mapping[type, str] = {
 }
 _SHOWN = 3
 _CAUSES_OF_A_HABIT = 5
-"""So many are no slips: the owner decides once whether to change the habit, and the lines would bury the others."""
+"""From this many cases, a practice counts as deliberate and is listed once, so it hides no other finding."""
 
 Each = Violation | Unsure | Unread | WaiverProblem
 
@@ -37,7 +37,7 @@ def everything(checked: Audit, *, together: bool = True) -> list[model.Violation
 
 
 def of_rule(judgement: Judgement, *, together: bool = True) -> Iterator[model.Violation]:
-    """The violations of a rule, and what it could not judge."""
+    """Yield a rule's violations and the objects that it could not check."""
     slug = judgement.rule.slug
     for each in _listed(slug, (*judgement.findings, *judgement.unsure), together=together):
         yield replace(each, level=WARNING) if judgement.warns else each
@@ -58,7 +58,7 @@ def of_waivers(checked: Audit) -> Iterator[model.Violation]:
 
 
 def outside(checked: Audit) -> list[model.Violation]:
-    """What is outside the rules, by file and line. It counts for no verdict."""
+    """Return the out-of-scope references, sorted by file and line. They affect no verdict."""
     found = (record(slug, unsure) for slug, judged in checked.judgements.items() for unsure in judged.outside)
     return sorted(found, key=lambda finding: (finding.file, finding.line))
 
@@ -69,7 +69,7 @@ def unjudged(checked: Audit) -> dict[str, str]:
     for slug, one in checked.judgements.items():
         files = list(dict.fromkeys(paths.shown(each.place.file) for each in (*one.unread, *one.unsure)))
         if files:
-            found[slug] = f"{slug} could not be judged in full, because of {listed(files)}"
+            found[slug] = f"{slug} could not be checked in full, because of {listed(files)}"
     return found
 
 
@@ -103,7 +103,7 @@ def _with_habits_as_one(causes: list[list[Each]]) -> Iterator[list[Each]]:
 
 
 def record(rule: str, each: Each, waived: str = "") -> model.Violation:
-    """One finding as reports have it."""
+    """Convert one finding to the report model."""
     violation = each if isinstance(each, Violation) else None
     return model.Violation(
         rule=rule,

@@ -1,4 +1,4 @@
-"""What in the files of a checkout would let a bootstrap from scratch fail."""
+"""Find problems in a checkout that would make a bootstrap from scratch fail."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ RULES = (
     "issuers-exist",
     "storage-classes-exist",
 )
-"""The rules whose violation lets the script, or something that Flux applies, wait for ever."""
+"""Rules whose violation makes the bootstrap script, or an object that Flux applies, wait forever."""
 
 
 def of(root: Path) -> list[str]:
@@ -31,14 +31,14 @@ def of(root: Path) -> list[str]:
     Waivers count. The baseline does not: it only says that a violation is old.
     """
     if missing := extras.lacking("repository"):
-        return [f"not judged: {missing}"]
-    # Their libraries are an extra.
+        return [f"not checked: {missing}"]
+    # These modules need the optional `repository` extra.
     from clusterspec.repository import checking, stored, waivers  # noqa: PLC0415
 
     try:
         terms = checking.terms(root, root / waivers.NAME, None, RULES)
     except stored.BadFile as wrong:
-        return [f"not judged: {wrong}"]
+        return [f"not checked: {wrong}"]
     terms = replace(terms, rules=tuple(each for each in terms.rules if each.slug in RULES))
     checked = terms.judge(terms.read())
     # Flux ignores the health checks of a Kustomization that waits for all its objects.

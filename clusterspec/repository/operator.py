@@ -1,6 +1,6 @@
-"""Runs the repository's own programs as its operator does: TFLint, a plan, and the hooks of Git.
+"""Run the repository's own tools as its operator would: TFLint, a Terraform plan and Git hooks.
 
-Their output may have secrets, so only what is asked for is returned, and the end of the output of a failure.
+The output may contain secrets, so only the requested data is returned, or the tail of the output on failure.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ resource "random_id" "sample" {
 
 @dataclass(frozen=True, slots=True, order=True)
 class Issue:
-    """What TFLint has found. file: from the folder in which it ran."""
+    """A TFLint finding. ``file`` is relative to the folder in which TFLint ran."""
 
     file: str
     rule: str
@@ -55,7 +55,7 @@ class Issue:
 
 @dataclass(frozen=True, slots=True)
 class Operator:
-    """The operator's shell in the checkout. All methods raise CannotObserve if a program does not do its work."""
+    """The operator's shell in the checkout. All methods raise CannotObserve if a program fails to run."""
 
     workstation: Vantage
     repository: Repository
@@ -82,8 +82,8 @@ class Operator:
         return sum(bool(line.strip()) for line in self.require(self.repository.list_keys).splitlines())
 
     def plan(self) -> dict[str, tuple[str, ...]]:
-        """Plan; return the type and the name of all that the apply would create or read, by its address."""
-        # A variable reaches the tool also through a script.
+        """Run a plan. Return the type and name of each resource that would be created or read, by address."""
+        # An environment variable reaches Terraform even through a wrapper script.
         done = self.run(
             [
                 "sh",
@@ -104,13 +104,13 @@ class Operator:
         return {each["addr"]: (each["resource_type"], each["resource_name"]) for each in made}
 
     def issues(self) -> list[Issue]:
-        """Return what TFLint finds in the checkout. With `--recursive` it would start in every folder."""
+        """Run TFLint in each Terraform folder. `--recursive` would start it in every folder of the checkout."""
         names = files.discover(self.repository.path.absolute()).ending(".tf")
         folders = sorted({posixpath.dirname(name) or "." for name in names})
         return [issue for folder in folders for issue in self._lint(f"--chdir={folder}")]
 
     def issues_of_sample(self, folder: Path) -> list[Issue]:
-        """Return what it finds in a module whose providers are not declared as they are used. folder: an empty one."""
+        """Run TFLint on a sample module with mismatched provider declarations. ``folder`` must be empty."""
         (folder / "main.tf").write_text(_SAMPLE, encoding="utf-8")
         return self._lint(f"--chdir={folder}")
 
@@ -125,7 +125,7 @@ class Operator:
         return sorted(map(_issue, parts(answer, "issues")))
 
     def _failed(self, command: Sequence[str], done: Completed, said: str) -> CannotObserve:
-        why = f"it ended with status {done.returncode}: {said.strip()[-_LAST:]}"
+        why = f"it exited with status {done.returncode}: {said.strip()[-_LAST:]}"
         return CannotObserve(self._shown(command), self.workstation.name, why)
 
     def _shown(self, command: Sequence[str]) -> str:

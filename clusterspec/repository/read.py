@@ -1,4 +1,4 @@
-"""A folder → a ``Repository``: every reader, once."""
+"""Run every reader once to turn a folder into a ``Repository``."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ from clusterspec.repository.values import KINDS, Object, Place, Unread, get
 def read(
     root: Path, temporary: Path | None = None, kinds: Collection[str] = KINDS, names: Iterable[str] = ()
 ) -> Repository:
-    """Read a repository: seconds. Raises ``NotADirectoryError``.
+    """Parse and render a repository, which takes seconds. Raises ``NotADirectoryError``.
 
-    temporary: a folder for its staged copy. kinds: without "markdown", documents are left alone. names: its
-    files, if it is no checkout and they are known.
+    ``temporary`` is the folder for the staged copy. Markdown is read only if ``kinds`` contains "markdown". ``names``
+    lists the files if the folder is not a checkout and they are already known.
     """
     began = time.perf_counter()
     found = files.discover(root, names)
@@ -67,7 +67,7 @@ def read(
         spare = [*others.unused_releases, *helm.rendered(list(charts.releases(unused, own, known.by_file)))]
     deployed = [*of_flux, *others.applied]
     if not of_flux:
-        # Without Flux, nothing tells what is applied by other means.
+        # Without Flux there is no way to tell which manifests are applied, so assume that all are.
         deployed, releases, unused, spare = [*deployed, *unused], [*releases, *spare], [], []
     repository = Repository(
         root=root,
@@ -127,7 +127,7 @@ def _with_dependencies(releases: Iterable[HelmRelease], known: Index) -> Iterato
 
 
 def _kustomizations(clusters: Iterable[Cluster], objects: Iterable[Object]) -> Iterator[FluxKustomization]:
-    """Those that a cluster has, and those that only lie there."""
+    """Yield the Kustomizations that a cluster applies, then the ones that no cluster applies."""
     rooted: set[Place] = set()
     for cluster in clusters:
         yield from cluster.kustomizations

@@ -1,1 +1,1 @@
-"""A checkout compared with an earlier commit: what the change brings, and what it would destroy."""
+"""Compare a checkout with an earlier commit to find new violations and destructive changes."""

@@ -1,4 +1,4 @@
-"""The audit of a change: without what the earlier commit had too, and with the rules about destruction."""
+"""Audit a change: suppress pre-existing findings, and add the rules that detect destructive changes."""
 
 from __future__ import annotations
 
@@ -19,14 +19,17 @@ RULES = (data_is_kept.DECISION, fields_can_change.DECISION)
 
 
 def earlier(terms: Terms, commit: Revision, temporary: Path) -> Repository:
-    """Read a commit as the checkout is read. Its files stay in ``temporary``, where rules look at them."""
+    """Export a commit and parse it like a checkout. Its files stay in ``temporary`` for the rules to read."""
     folder = temporary / "earlier"
     names = revision.write(terms.root, commit, folder)
     return read(folder, temporary, terms.kinds, names)
 
 
 def judge(terms: Terms, repository: Repository, before: Repository) -> Audit:
-    """Both are held against today's rules, so a rule that the change switches on brings no old findings."""
+    """Audit the checkout, and waive the findings that the earlier commit also has.
+
+    Both are checked with the current rules, so a rule that the change enables reports no old findings.
+    """
     old = replace(terms, waivers=Waivers()).judge(before)
     known = Counter(baseline.identity(waivers.UNREAD, unread) for unread in old.unread)
     for slug, judged in old.judgements.items():
@@ -34,7 +37,7 @@ def judge(terms: Terms, repository: Repository, before: Repository) -> Audit:
         known.update(baseline.identity(slug, found) for found in results if not judged.why)
     terms = replace(terms, rules=(*terms.rules, *RULES), waivers=replace(terms.waivers, earlier=known))
     checked = terms.judge(replace(repository, earlier=before, _once={}))
-    # A waiver that has expired meanwhile is not the change's doing.
+    # A waiver that has expired in the meantime is not caused by the change.
     stale = (
         {problem.object for problem in terms.judge(before).problems}
         if _same_waivers(repository, before, terms)

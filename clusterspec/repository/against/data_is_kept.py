@@ -1,4 +1,4 @@
-"""A change deletes no claim, database or namespace."""
+"""A change must not delete a PVC, database or namespace."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ _STORES = frozenset(
     postgresql.cnpg.io/Cluster cdi.kubevirt.io/DataVolume
     """.split()  # noqa: SIM905
 )
-"""By group and kind. Other databases are recognised by the volumes that they ask for."""
+"""Objects that hold data, as group/kind. Other databases are recognised by their volume requests."""
 _ASKS_FOR_VOLUMES = frozenset(
     "dataVolumeClaimSpec dataVolumeTemplates datadirVolumeClaimTemplate persistentVolumeClaimSpec "  # noqa: SIM905
     "volumeClaimTemplate volumeClaimTemplates volumeSpec".split()
 )
 _LEAVE_THEIR_CLAIMS = frozenset({"monitoring.coreos.com"})
 _MAKE_PLAIN_CLAIMS = frozenset({"app-template", "grafana"})
-"""Charts whose claims go with the release. Another may leave them to a StatefulSet, which keeps them."""
+"""Charts whose PVCs are deleted with the release. Other charts may use a StatefulSet, which keeps PVCs."""
 _KEEPERS = {
     "Application": "the annotation argocd.argoproj.io/sync-options: Prune=false,Delete=false",
     "ApplicationSet": "preserveResourcesOnDeletion: true in the ApplicationSet",
@@ -36,7 +36,7 @@ _KEEPERS = {
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """What holds data, and is pruned, deleted with its owner, or handed to another owner."""
+    """Report objects with data that are pruned, deleted with their owner, or moved to another owner."""
     before, after = owners.compared(repo)
     kinds_with_data = {key[:3] for key, (held, *_) in before.held.items() if _holds_data(held.object)}
     for entries in before.held.values():
@@ -47,7 +47,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 _holds_data(one) or (one.kind == "CustomResourceDefinition" and defined in kinds_with_data)
             ):
                 continue
-            # An owner that it has had all along goes on to mark it as its own.
+            # A second owner that manages the object before and after the change keeps claiming it.
             if (before.owners(held.key) & after.owners(held.key)) - {held.owner}:
                 continue
             if deletion := pruning.deletion(held, before, after):
@@ -95,7 +95,7 @@ def _said(held: Held, deletion: Deletion, after: Ownership) -> Violation | Unsur
             cause,
         )
     keeper = _KEEPERS.get(held.owner.kind if held.owner else "", "")
-    wanted = f"{keeper} on it, applied by an earlier commit; or a waiver, if its data may go"
+    wanted = f"{keeper} on it, applied by an earlier commit; or a waiver, if its data may be deleted"
     return Violation(place, str(held.key), found, wanted, cause=cause)
 
 

@@ -1,4 +1,4 @@
-"""A change leaves immutable fields alone."""
+"""A change must not modify immutable fields."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import Object, get
 
 _ASSIGNED = object()
-"""As a default: the cluster fills the field in, so only a change from one value to another is certain."""
+"""Marks a default that the cluster assigns. Only a change between two explicit values is then certain."""
 _SELECTOR = {"spec.selector": None}
 _ROLE = {"roleRef.kind": None, "roleRef.name": None}
 _IMMUTABLE: Mapping[str, Mapping[str, object]] = {
@@ -67,7 +67,7 @@ _HOOKS = ("helm.sh/hook", "argocd.argoproj.io/hook")
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Updates that the API server refuses, unless the object is made anew and has no data."""
+    """Report updates that the API server rejects, unless the object is recreated and holds no data."""
     before, after = owners.compared(repo)
     for key, (held, *others) in after.held.items():
         earlier = before.first(key)
@@ -104,13 +104,13 @@ def _changed(old: Object, new: Object) -> Iterator[str]:
 
 
 def _is_open(was: object, now: object) -> bool:
-    """Whether a variable or a ciphertext that only one of two values has may stand for the other."""
+    """Whether a variable or ciphertext makes it impossible to tell if two values differ."""
     texts = str(was), str(now)
     return ENCRYPTED in "".join(texts) or texts[0].count("${") != texts[1].count("${")
 
 
 def _meant(value: Any) -> Any:
-    """A value without what an API server does not tell apart: empty fields, defaults, and how a size is spelt."""
+    """Drop the differences that the API server ignores: empty fields, defaults and quantity notation."""
     if isinstance(value, dict):
         fields = {
             key: _bytes(inner) or inner if key in ("cpu", "memory", "storage") else _meant(inner)
@@ -141,7 +141,7 @@ def _is_short_lived(one: Object) -> bool:
 
 
 def _is_forced(held: Held, after: Ownership) -> bool:
-    """Whether its owner deletes it and makes it anew."""
+    """Whether the object's owner deletes and recreates it when an update is rejected."""
     if (owner := after.first(held.owner)) is None:
         return False
     if flux.is_kustomization(owner.object):

@@ -1,4 +1,4 @@
-"""Who owns each object: a Kustomization of Flux, an Application of Argo CD, or a release of Helm."""
+"""Map each object to its owner: a Flux Kustomization, an Argo CD Application or a Helm release."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from clusterspec.repository.rules._words import is_off
 from clusterspec.repository.values import Map, Object, Unread, get, walk
 
 CLAIM_OF_VALUES = "Volume"
-"""The kind of a claim that the values of a chart from elsewhere ask for."""
+"""Pseudo-kind for a PVC that is inferred from the values of a remote chart."""
 _OWN_CLUSTER = ("", "https://kubernetes.default.svc", "in-cluster")
 
 
 class Key(NamedTuple):
-    """An object of one cluster."""
+    """Identifies an object within a cluster."""
 
     cluster: str
     group: str
@@ -36,7 +36,7 @@ class Key(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Held:
-    """An object with its owner, if it has one. release: that of Helm which it is a part of."""
+    """An object with its owner and the Helm release that it belongs to, if any."""
 
     key: Key
     object: Object
@@ -45,15 +45,22 @@ class Held:
 
 
 def _key(cluster: str, one: Object) -> Key:
-    """Applications are all in Argo CD's own cluster, and are often written without its namespace."""
+    """Return an object's key.
+
+    Applications get no cluster or namespace: all live in Argo CD's own cluster, and manifests often omit its
+    namespace.
+    """
     return Key("", one.group, one.kind, "", one.name) if argo.is_application(one) else Key(cluster, *one.key)
 
 
 class Ownership:
-    """``held`` has each object once for each of its owners. Of the ``partial`` owners, not all objects were read."""
+    """An index of objects and their owners.
+
+    ``held`` lists each object once per owner. ``partial`` contains the owners whose objects could not all be read.
+    """
 
     def __init__(self, repo: Repository, names: Mapping[str, str]) -> None:
-        """names: what to call the clusters of Flux, by their roots."""
+        """Build the index. ``names`` maps the root folder of a Flux cluster to the name to use in keys."""
         self.held: dict[Key, list[Held]] = defaultdict(list)
         self.partial: set[Key] = set()
         for cluster in repo.clusters:
@@ -122,7 +129,7 @@ class Ownership:
 
 
 def _is_gap(unread: Unread) -> bool:
-    """An empty folder, or a base from elsewhere, hides none of the objects that were read before."""
+    """Whether unreadable input may hide objects. An empty folder or a remote base does not."""
     return unread.text != "" and unread.cause not in ("address", "chart")
 
 
@@ -133,7 +140,7 @@ def _generated(source: Source) -> Object:
 
 
 def _claims_of_values(release: HelmRelease) -> Iterator[Object]:
-    """The volumes that the values of a chart ask it to make."""
+    """Yield a placeholder object for each PVC that a release's values request."""
     for path, value in walk(release.values):
         asks = (
             isinstance(value, dict)
@@ -162,7 +169,7 @@ def _claims_of_values(release: HelmRelease) -> Iterator[Object]:
 
 
 def compared(repo: Repository) -> tuple[Ownership, Ownership]:
-    """The objects before a change and after it. A single cluster is the same one wherever its root lies."""
+    """Return the ownership before and after a change. A sole cluster keeps its identity if its root moves."""
 
     def both() -> tuple[Ownership, Ownership]:
         earlier = repo.earlier or repo

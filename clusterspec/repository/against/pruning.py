@@ -11,19 +11,26 @@ from clusterspec.repository.values import Object, get
 
 _FINALIZER = "resources-finalizer.argocd.argoproj.io"
 _MOST_OWNERS = 20
-"""In a chain, which may be a cycle."""
+"""Maximum length of an owner chain, which may be cyclic."""
 
 
 @dataclass(frozen=True, slots=True)
 class Deletion:
-    """``dropped`` is the object, or the owner above it, that its own owner lets go. heir: who takes that one over."""
+    """The cause of a deletion.
+
+    ``dropped`` is the pruned object: the deleted object itself or one of its owners. ``heir`` is the new owner of the
+    pruned object, if any.
+    """
 
     dropped: Held
     heir: Key | None
 
 
 def deletion(held: Held, before: Ownership, after: Ownership, depth: int = 0) -> Deletion | None:
-    """Why an object is deleted; None if it stays. Its marks count as they are in the cluster: before the change."""
+    """Return why an object is deleted, or None if it is kept.
+
+    The annotations and labels from before the change apply, because those are the ones in the cluster.
+    """
     owner = before.first(held.owner)
     if owner is None or depth > _MOST_OWNERS:
         return None
@@ -54,7 +61,7 @@ def _is_reinstalled(held: Held, after: Ownership) -> bool:
 def _prunes(owner: Object, held: Held) -> bool:
     """Whether an owner that stays deletes an object which it no longer has."""
     if flux.is_kustomization(owner):
-        # The root that the bootstrap makes prunes.
+        # The root Kustomization that `flux bootstrap` creates has pruning enabled.
         return owner.get("spec", "prune", default=True) is True and not exemption(held.object.body, "prune")
     if owner.kind == "ApplicationSet":
         return owner.get("spec", "syncPolicy", "applicationsSync") not in ("create-only", "create-update")
@@ -66,7 +73,7 @@ def _prunes(owner: Object, held: Held) -> bool:
 
 
 def _deletes_with_itself(owner: Held, held: Held, before: Ownership) -> bool:
-    """Whether an owner that is deleted takes an object along."""
+    """Whether deleting an owner also deletes the object."""
     one = owner.object
     if one.kind == "ApplicationSet":
         return True
@@ -90,7 +97,7 @@ def _deletes_with_itself(owner: Held, held: Held, before: Ownership) -> bool:
 
 
 def _helm_keeps(one: Object) -> bool:
-    """Helm also leaves its hooks, and what a chart has in ``crds/``."""
+    """Whether Helm keeps an object on uninstall: by resource policy, as a hook, or as part of ``crds/``."""
     annotations = one.get("metadata", "annotations", default={})
     is_kept = annotations.get("helm.sh/resource-policy") == "keep" or "helm.sh/hook" in annotations
     return is_kept or bool(
@@ -99,7 +106,7 @@ def _helm_keeps(one: Object) -> bool:
 
 
 def argo_options(application: Object, one: Object) -> dict[str, str]:
-    """The sync options of an object: its own, over those of its Application."""
+    """Return an object's Argo CD sync options, which override the options of its Application."""
     own = str(one.get("metadata", "annotations", "argocd.argoproj.io/sync-options", default="")).split(",")
     options = (*get(application.body, "spec", "syncPolicy", "syncOptions", default=[]), *own)
     return {name: value for name, _, value in (str(option).strip().partition("=") for option in options)}

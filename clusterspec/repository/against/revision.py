@@ -1,4 +1,4 @@
-"""The files of an earlier commit, in a folder of their own. The checkout is not touched, and no filter or hook runs."""
+"""Export an earlier commit to a separate folder, without touching the checkout or running filters or hooks."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ _SHORT = 8
 
 
 class NoRevision(ValueError):
-    """The commit cannot be had; the message says why, and what to do."""
+    """The commit is unavailable. The message gives the reason and the fix."""
 
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """given: as the user named it. is_fork: it is the commit at which the checkout left that one's history."""
+    """A base commit. ``given`` is the user's ref; with ``is_fork``, ``commit`` is its merge base with HEAD."""
 
     given: str
     commit: str
@@ -34,7 +34,7 @@ class Revision:
 
 
 def find(root: Path, given: str) -> Revision:
-    """The commit to compare with. What others have merged since the fork is not a part of this change."""
+    """Resolve the commit to compare with: the merge base, so that later commits by others are excluded."""
     if _git(root, "rev-parse", "--git-dir") is None:
         raise NoRevision(f"{root} is not in a Git checkout")
     named = (
@@ -45,14 +45,14 @@ def find(root: Path, given: str) -> Revision:
     if not named:
         raise NoRevision(f"there is no commit {given!r}; fetch it first, also in a shallow clone")
     fork = _line(root, "merge-base", named, "HEAD") or named
-    # An earlier commit without a change of its own is a rollback.
+    # A clean checkout of an ancestor of the ref is a rollback.
     if fork != named and fork == _line(root, "rev-parse", "HEAD") and not _git(root, "status", "--porcelain"):
         fork = named
     return Revision(given, fork, is_fork=fork != named)
 
 
 def write(root: Path, revision: Revision, folder: Path) -> list[str]:
-    """Write what the commit has below ``root`` into a new folder; return the names."""
+    """Write the commit's files under ``root`` to a new folder, and return their names."""
     listing = _git(root, "ls-tree", "-r", "-l", "-z", revision.commit)
     if listing is None:
         raise NoRevision(f"Git cannot list the files of {revision}")
@@ -80,7 +80,7 @@ def write(root: Path, revision: Revision, folder: Path) -> list[str]:
             path.symlink_to(os.fsdecode(contents[blob]))
         else:
             path.write_bytes(contents.get(blob, b""))
-            os.truncate(path, int(size))  # One above the limit is refused by its size alone.
+            os.truncate(path, int(size))  # An oversized file is rejected by its size alone.
     return [entry[-1] for entry in entries]
 
 
@@ -102,7 +102,7 @@ def _line(root: Path, *arguments: str) -> str:
 
 
 def _git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
-    """What Git prints; None if it fails."""
+    """Return Git's output, or None if the command fails."""
     try:
         return history.git(root, *arguments, stdin=stdin)
     except (OSError, subprocess.TimeoutExpired) as error:

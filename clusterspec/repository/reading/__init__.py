@@ -1,1 +1,1 @@
-"""The readers: files of the repository become typed values with file and line. They never judge."""
+"""Readers that parse repository files into typed values with file and line. They evaluate no rules."""

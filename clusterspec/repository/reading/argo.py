@@ -1,4 +1,4 @@
-"""Argo CD: the sources of Applications, and of those that an ApplicationSet stands for."""
+"""Read the sources of Argo CD Applications, including the Applications that an ApplicationSet generates."""
 
 from __future__ import annotations
 
@@ -23,9 +23,10 @@ GROUP = "argoproj.io"
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """One source of an Application. ``steps`` lead to it; ``body`` has a generator's parameters put in.
+    """One source of an Application.
 
-    So has ``application``, which is the whole Application.
+    ``steps`` is the source's field path in the manifest. ``body`` is the source and ``application`` the whole
+    Application, both with generator parameters substituted.
     """
 
     object: Object
@@ -51,7 +52,7 @@ class Source:
 
 @dataclass(frozen=True, slots=True)
 class Synced:
-    """What one source of an Application yields: objects, or a release. Not ``whole``: some of it is unread."""
+    """The objects or Helm release that one source yields. ``whole`` is false if part of it was unreadable."""
 
     source: Source
     objects: tuple[Object, ...] = field(default=(), repr=False)
@@ -65,7 +66,7 @@ def is_application(one: Object) -> bool:
 
 
 def sources(one: Object, folders: Iterable[str], files: Files | None = None) -> Iterator[Source]:
-    """The sources of an object. What the repository does not tell of a set stays a template, with ``OPEN``."""
+    """Yield the sources of an Application or ApplicationSet. Unresolved template actions keep their ``{{``."""
     top = ("spec", "template") if one.kind == "ApplicationSet" else ()
     count = len(one.get(*top, "spec", "sources", default=[]))
     places = [(*top, "spec", "sources", at) for at in range(count)] or [(*top, "spec", "source")]
@@ -79,7 +80,7 @@ def sources(one: Object, folders: Iterable[str], files: Files | None = None) -> 
 
 
 def takes(source: Source, file: str) -> bool:
-    """Whether a source that is a plain folder takes a file."""
+    """Whether a directory source includes a file."""
     directory = get(source.body, "directory", default={})
     if folder_of(file) != source.path and not (
         directory.get("recurse") is True and within(file, source.path)
@@ -98,7 +99,7 @@ def _matches(file: str, pattern: str) -> bool:
 
 
 def changes(source: Source) -> dict[str, Any]:
-    """What a source changes in a kustomization, in the words of Flux."""
+    """Translate a source's Kustomize overrides to the fields of a Flux Kustomization spec."""
     given = get(source.body, "kustomize", default={})
     spec = {key: given[key] for key in ("components", "namePrefix", "nameSuffix", "patches") if key in given}
     if "namespace" in given:
@@ -128,7 +129,7 @@ def value_files(source: Source) -> Iterator[tuple[str, Place]]:
 
 
 def has_open_values(source: Source) -> bool:
-    """Whether an action of an ApplicationSet that was not understood stands for whole lines of the values."""
+    """Whether an unresolved ApplicationSet template action generates whole lines of the Helm values."""
     lines = str(get(source.body, "helm", "values", default="")).splitlines()
     return source.object.kind == "ApplicationSet" and any(line.lstrip().startswith(OPEN) for line in lines)
 

@@ -1,4 +1,4 @@
-"""The generators of an ApplicationSet: the parameters of each Application that it stands for."""
+"""Expand ApplicationSet generators into the parameters of each generated Application."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from clusterspec.repository.reading.paths import base_of, folder_of, join
 from clusterspec.repository.values import get, maps, walk
 
 MOST_APPLICATIONS = 2000
-"""Of one ApplicationSet."""
+"""Maximum number of Applications per ApplicationSet."""
 Parameters = dict[str, Any]
 _UNKNOWN: Parameters = {PARTIAL: True}
 
@@ -28,7 +28,7 @@ class Generators:
         self._files = files
 
     def parameters(self, generators: Any) -> list[Parameters]:
-        """Those of each Application; one that asks a cluster or a server stands for one, of which little is known."""
+        """Return each Application's parameters. A generator that queries a server yields one partial set."""
         found = [parameters for generator in maps(generators) for parameters in self._selected(generator)]
         return found[:MOST_APPLICATIONS] if any(maps(generators)) else [_UNKNOWN]
 
@@ -91,7 +91,7 @@ class Generators:
         patterns = list(maps(git.get("files")))
         if self._files is None or not patterns:
             return
-        # By default Argo CD asks `git ls-files`, whose wildcards match slashes.
+        # By default Argo CD runs `git ls-files`, whose wildcards match slashes.
         for name in (name for name in self._files.names if _is_among(name, patterns)):
             try:
                 documents, wrong = yamls.documents(name, self._files.text(name).expandtabs(2))

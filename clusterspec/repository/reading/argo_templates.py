@@ -1,6 +1,6 @@
-"""The templates of an ApplicationSet: parameters, and the common functions of Go's templates.
+"""Evaluate ApplicationSet templates, with support for parameters and common Go template functions.
 
-An action that is not understood, or whose parameter is not known, stays as it is written.
+An unsupported action, or one with an unknown parameter, is left as written.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from clusterspec.repository.values import Map, get
 
 OPEN = "{{"
 PARTIAL = "\0partial"
-"""Among parameters: a generator that is not expanded may add further ones."""
+"""Marker key in a parameter set: a generator that could not be expanded may add more parameters."""
 Parameters = Mapping[str, Any]
 
 _ACTION = re.compile(r"\{\{-?\s*+([^{}]{1,500}?)\s*-?\}\}")
@@ -28,11 +28,11 @@ _WIDEST_MARGIN = 100
 
 
 class _Unknown(Exception):
-    """The files do not tell the value of an action."""
+    """The repository does not determine the value of a template action."""
 
 
 def normalized(name: str) -> str:
-    """A name as Argo CD makes it valid for Kubernetes."""
+    """Convert a name to a valid Kubernetes name, as Argo CD does."""
     return re.sub(r"[^-a-z0-9.]", "-", name.lower())[:_LONGEST_NAME].strip("-.")
 
 
@@ -63,7 +63,7 @@ def _indented(width: int, text: str) -> str:
 _FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "base": base_of,
     "default": lambda fallback, value=None: value or fallback,
-    "dig": lambda *given: get(given[-1], *given[:-2]) or given[-2],
+    "dig": lambda *args: get(args[-1], *args[:-2]) or args[-2],
     "dir": lambda path: folder_of(path) or ".",
     "indent": _indented,
     "index": get,
@@ -83,7 +83,7 @@ _FUNCTIONS: Mapping[str, Callable[..., Any]] = {
 
 
 def filled(value: Any, parameters: Parameters) -> Any:
-    """A value with the parameters put into all its texts."""
+    """Substitute the parameters into every string of a value."""
     if not parameters:
         return value
     if isinstance(value, dict):

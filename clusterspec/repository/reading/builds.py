@@ -1,4 +1,4 @@
-"""The render of a Flux Kustomization, from no more than its source delivers."""
+"""Render a Flux Kustomization using only the files in its source artifact."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from clusterspec.repository.values import Object, Unread, get
 
 @dataclass(frozen=True, slots=True)
 class Build:
-    """A render that has begun. known: the index of the checkout, or of the copies in an artifact."""
+    """A render in progress. ``known`` is the file index of the checkout or artifact."""
 
     delivery: Delivery
     known: Index
@@ -29,7 +29,10 @@ class Build:
 
 
 class Builds:
-    """Starts the renders of one cluster. What cannot be rendered is unread; ``undelivered`` has what fails Flux too."""
+    """Starts the renders of one cluster.
+
+    Failures are recorded as unreadable input. ``undelivered`` lists the failures that Flux would also have.
+    """
 
     def __init__(self, rendering: Rendering, deliveries: Deliveries, prefix: str) -> None:
         """prefix: the folder that an OCI artifact was made of."""
@@ -44,12 +47,12 @@ class Builds:
         if delivery is not None and delivery.copies is not None and path in delivery.folders:
             return self._of_copies(one, delivery, path)
         in_place = delivery if delivery and delivery.copies is None else Delivery(self._rendering.files)
-        # A root that is not written may be a guess.
+        # A root without a manifest may have been guessed.
         in_place = in_place if one.source else replace(in_place, sure=False)
         return self._in_place(one, in_place, is_root=True)
 
     def of(self, one: Object) -> tuple[FluxKustomization, Build | None]:
-        """A Kustomization with its folder in the repository, and its render."""
+        """Resolve a Kustomization's folder in the repository and start rendering it."""
         path, reference = path_of(one), one.get("spec", "sourceRef")
         source = f"{get(reference, 'kind')} {get(reference, 'name')}"
         delivery = self._deliveries.of(reference, one)
@@ -76,7 +79,7 @@ class Builds:
         return pathless, None
 
     def finished(self, one: FluxKustomization, build: Build) -> str | None:
-        """Wait for a render, and account for it; None if it has failed."""
+        """Wait for a render and record its outcome. Return the YAML, or None if it failed."""
         rendered, reach = build.rendered.result(), build.known.in_the_repository(build.reach)
         fallback = one.object.at("spec", "path")
         if self._rendering.account(one.path or "", reach, rendered, "/".join(one.key), fallback):
@@ -89,7 +92,7 @@ class Builds:
         path, known, ignored = one.path or "", self._rendering.known, delivery.ignored
         if path not in known.files.folders:
             outside = "lies outside of the repository" if leaves(path) else "is no folder of the repository"
-            # What was meant to be there may define what others need, unless it is a cluster of its own.
+            # The missing folder might define objects that others need, unless it is a separate cluster.
             self._unread(one, "path", f"the path {path} of {one} {outside}", "" if is_root else None)
             return None
         if path and ignored and ignored(f"{path}/") and delivery.lacks(path):
@@ -121,7 +124,7 @@ class Builds:
     def _started(
         self, one: FluxKustomization, delivery: Delivery, renderer: Renderer, folder: str, path: str
     ) -> Build | None:
-        """folder: where the renderer has the path of the source."""
+        """Start a render. ``folder`` is the location of the source's ``path`` in the staged copy."""
         known, ignored, spec = renderer.known, delivery.ignored, one.object.get("spec", default={})
         if folder not in known.names and next(known.made_up(folder, ignored), None) is None:
             self._unread(one, "path", f"the path {path or '.'} of {one} has no manifest that Flux gets", "")
@@ -150,7 +153,7 @@ class Builds:
         )
 
     def _withheld(self, one: FluxKustomization, delivery: Delivery, unread: Unread, found: str = "") -> None:
-        # A source that cannot be made is the cause of all that it lacks.
+        # If the source itself cannot be built, that is the root cause of every missing file.
         cause = next(iter(delivery.defects), None)
         if cause is not None:
             self.undelivered.append(Undelivered(cause.place, cause.object, cause.found, unread))
@@ -159,7 +162,7 @@ class Builds:
 
 
 def _original(copies: Mapping[str, str], path: str) -> str:
-    """The folder from which a path of an artifact has its kustomization, or else its first file."""
+    """Return the repository folder from which an artifact path gets its kustomization, or else its first file."""
     below = (name for name in copies if within(name, path))
     name = min(below, key=lambda name: (name not in [join(path, each) for each in NAMES], name))
     rest = name[len(path) :].lstrip("/")

@@ -1,4 +1,4 @@
-"""The charts of the repository, and the releases that Flux, Kustomize and charts ask for, with their values."""
+"""Read local Helm charts, and the releases that Flux, Kustomize and chart dependencies declare."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ __all__ = ["CHART", "GROUP", "charts", "folders", "is_template", "merge", "relea
 CHART = "Chart.yaml"
 GROUP = "helm.toolkit.fluxcd.io"
 REPOSITORY = "HelmRepository"
-"""The ``source_kind`` of a chart that is asked for by name and version."""
+"""The ``source_kind`` of a chart that is referenced by name and version."""
 
 ByFile = Mapping[str, list[Document]]
 
@@ -54,7 +54,7 @@ def of_file(by_file: ByFile, name: str) -> Iterator[Layer]:
 
 
 def of_text(text: str, place: Place) -> Iterator[Layer]:
-    """The values in a text that begins below this place."""
+    """Parse Helm values from a YAML string that starts on the line after ``place``."""
     for each in yamls.documents(place.file, text)[0]:
         if isinstance(each.body, Map):
             yield Layer(each.body, partial(_below, place, each.body))
@@ -131,7 +131,7 @@ def _release(
 def _from_others(
     one: Object, named: Mapping[tuple[str, str, str], Object], by_file: ByFile
 ) -> Iterator[Layer]:
-    """The values of its ConfigMaps in their order."""
+    """Yield the values from a HelmRelease's ``valuesFrom`` ConfigMaps, in order."""
     for source in maps(one.get("spec", "valuesFrom")):
         other = named.get(("ConfigMap", one.namespace, str(source.get("name"))))
         key = str(source.get("valuesKey", "values.yaml"))
@@ -165,7 +165,7 @@ def _generated_from(by_file: ByFile, one: Object, key: str) -> str:
 def asked(
     by: Object, chart: str, version: Any, place: Place, layers: Iterable[Layer], **known: Any
 ) -> HelmRelease:
-    """A release that no HelmRelease describes. known: ``local``, ``release_name``, ``namespace``."""
+    """Build a release that has no HelmRelease. Optional keywords: ``local``, ``release_name``, ``namespace``."""
     every = tuple(layers)
     return HelmRelease(
         object=by,
@@ -182,7 +182,7 @@ def asked(
 
 
 def named_chart(name: str, document: Document) -> Object:
-    """What findings and waivers call a chart."""
+    """Return a placeholder object that identifies a chart in findings and waivers."""
     return Object("", "Chart", "", name, Map(), document)
 
 
@@ -209,7 +209,7 @@ def of_kustomization(document: Document, own: Mapping[str, Chart], by_file: ByFi
 
 
 def dependencies(release: HelmRelease, by_file: ByFile) -> Iterator[HelmRelease]:
-    """The charts from elsewhere that a chart of the repository depends on; its lock file pins their versions."""
+    """Yield the remote dependencies of a local chart, with the versions from its lock file."""
     if (chart := release.local) is None:
         return
     documents = (chart.document, *by_file.get(join(chart.folder, "requirements.yaml"), ()))

@@ -33,7 +33,7 @@ Settings = dict[tuple[str, str, str], Object]
 
 @dataclass(slots=True)
 class Clusters:
-    """Builds the clusters. ``supplies`` has what the sources of each deliver."""
+    """Builds the clusters. ``supplies`` records the source artifacts of each cluster."""
 
     rendering: Rendering
     written: tuple[Object, ...]
@@ -44,7 +44,7 @@ class Clusters:
     supplies: list[Supply] = field(default_factory=list[Supply], init=False)
 
     def cluster(self, root: Root) -> Cluster:
-        """The cluster of a root."""
+        """Render a root Kustomization and all its descendants."""
         first = root.kustomization
         self._unset, self._defined = [], set()
         deliveries = Deliveries(self.rendering.files, self.sources, self.written, root.prefix, self._ignored)
@@ -144,7 +144,10 @@ class Clusters:
         return Variables(known, complete, frozenset(found.keys() - known.keys()))
 
     def _only(self, kind: str, namespace: str, name: str) -> Object | None:
-        """A ConfigMap or Secret that Flux does not apply before; of several, each may be of another cluster."""
+        """Find a ConfigMap or Secret that Flux has not applied yet.
+
+        Return None if several match, because each may belong to another cluster.
+        """
         found = [
             one
             for one in self.written
@@ -169,7 +172,7 @@ def _settings(objects: Iterable[Object]) -> Settings:
 
 
 def data(one: Object) -> dict[str, str | None]:
-    """The values of a ConfigMap or Secret; None for one that is encrypted, or is no text."""
+    """The values of a ConfigMap or Secret; None for one that is encrypted, or binary."""
     found: dict[str, str | None] = {}
     for part in ("data", "stringData"):
         for key, value in one.get(part, default={}).items():

@@ -1,4 +1,4 @@
-"""The copies of an ArtifactGenerator, on the names of files.
+"""Simulate the copy operations of a Flux ArtifactGenerator on file names.
 
 Source: fluxcd/source-watcher, internal/builder/builder.go and docs/spec/v1beta1/artifactgenerators.md, 825fa15.
 """
@@ -16,20 +16,20 @@ _GLOB = re.compile(r"[*?\[\]]")
 _CAPTURE = re.compile(r"(?<!\$)\{(\w+)\}")
 _CHOICE = re.compile(r"\{([^{}]*)\}")
 _MOST_CHOICES = 4
-"""A pattern with more has very many spellings."""
+"""Maximum number of ``{a,b}`` groups to expand. The number of expansions grows exponentially."""
 
 
 def base(pattern: str) -> str:
-    """The part of a pattern before its first step with a wildcard."""
+    """The part of a pattern before its first path segment with a wildcard."""
     return "/".join(takewhile(lambda step: not _GLOB.search(step), join("", pattern).split("/")))
 
 
 def copied(
     names: Collection[str], pattern: str, to: str, excluded: Sequence[str], present: Collection[str]
 ) -> dict[str, str] | None:
-    """For each path that a copy writes, the name that it reads; None if the generator fails, as nothing matches.
+    """Map each destination path of a copy to its source. Return None if nothing matches, which fails in Flux.
 
-    present: the files that the artifact has already.
+    ``present`` lists the files that are already in the artifact.
     """
     top, target = base(pattern), join("", to)
     if not _GLOB.search(pattern):
@@ -45,7 +45,7 @@ def copied(
         return (
             {join(join(target, base_of(top)), _relative(name, top)): name for name in kept} if below else None
         )
-    # As in Go's fs.Glob, ** is one step. A folder that matches is copied whole.
+    # As in Go's fs.Glob, ** is one path segment. A folder that matches is copied whole.
     steps = pattern.split("/")
     stripped = pattern.removesuffix("/**") if pattern == f"{top}/**" else ""
     return {
@@ -66,7 +66,7 @@ def captures(pattern: str, folders: Iterable[str]) -> Iterator[dict[str, str]]:
 
 
 def filled(text: object, values: dict[str, str]) -> str:
-    """A text with the values of its placeholders."""
+    """Substitute values for the placeholders in a string."""
     return _CAPTURE.sub(lambda found: values.get(found[1], found[0]), str(text or ""))
 
 
@@ -83,7 +83,7 @@ def _fits(step: str, pattern: str) -> bool:
 
 
 def _is_left_out(name: str, depth: int, top: str, excluded: Sequence[str]) -> bool:
-    """Whether a file is excluded, or a folder of it that has at least so many steps."""
+    """Whether a file, or a parent folder with at least ``depth`` path segments, is excluded."""
     steps = name.split("/")
     return any(_is_excluded("/".join(steps[:end]), top, excluded) for end in range(depth, len(steps) + 1))
 
@@ -98,7 +98,7 @@ def _is_excluded(path: str, top: str, excluded: Sequence[str]) -> bool:
 
 
 def _spellings(pattern: str) -> Iterator[str]:
-    """A pattern with each of its {a,b}."""
+    """Yield every expansion of the ``{a,b}`` groups in a pattern."""
     found = _CHOICE.search(pattern)
     if found is None or pattern.count("{") > _MOST_CHOICES:
         yield pattern
@@ -108,7 +108,7 @@ def _spellings(pattern: str) -> Iterator[str]:
 
 
 def _matches(pattern: str, path: str) -> bool:
-    """Here ** is any number of steps."""
+    """Whether a path matches an exclude pattern, in which ``**`` matches any number of segments."""
     steps, ends = path.split("/"), {0}
     for part in pattern.split("/"):
         if part == "**":

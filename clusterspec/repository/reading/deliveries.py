@@ -1,7 +1,7 @@
-"""What a source of Flux delivers of the checkout: some files in their places, or copies in other places.
+"""Determine which files of the checkout each Flux source artifact contains, and at which paths.
 
 Sources: fluxcd/source-controller, internal/controller/gitrepository_controller.go, 39b711b1; for a sparse checkout
-go-git's Index.SkipUnless, 5.19.1, which compares the beginnings of names.
+go-git's Index.SkipUnless, 5.19.1, which compares name prefixes.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ ARTIFACT, GENERATOR, GIT = "ExternalArtifact", "ArtifactGenerator", "GitReposito
 
 @dataclass(frozen=True, slots=True)
 class Undelivered:
-    """Something that an object asks of a source in vain. unread: what is not rendered for this reason."""
+    """A path that an object needs but its source lacks. ``unread`` is the render that fails as a result."""
 
     place: Place
     object: str
@@ -33,11 +33,12 @@ class Undelivered:
 
 @dataclass(frozen=True, eq=False)
 class Delivery:
-    """The content of one source.
+    """The content of one source artifact.
 
-    ``copies`` has the file of the repository for each path in it; None if each file is in its place, unless it is
-    ``ignored``. ``open`` are the folders that also get files from elsewhere, and ``merged`` the files that are made of
-    several. ``sure``: it is made of the commit that is checked out. ``defects`` keep it from being made at all.
+    ``copies`` maps artifact paths to repository files. If it is None, all files that are not ``ignored`` keep their
+    paths. ``open`` lists folders that also receive external files, and ``merged`` lists files combined from several
+    inputs. ``sure`` means that the artifact is built from the checked-out commit. ``defects`` prevent it from being
+    built.
     """
 
     checkout: Files
@@ -66,7 +67,7 @@ class Delivery:
         return any(within(path, folder) or within(folder, path) for folder in self.open)
 
     def lacks(self, path: str) -> bool:
-        """Whether it is known to have no such file or folder."""
+        """Whether the artifact definitely lacks a file or folder."""
         path = self.checkout.real(path) if self.copies is None else path
         is_there = path in self.files or path in self.folders
         return self.sure and not (is_there or self.is_open(path) or "${" in path)
@@ -88,7 +89,7 @@ class _Artifact:
 
 
 class Deliveries:
-    """The sources of one cluster: as it has rendered them so far, else as they are written."""
+    """Resolves the sources of one cluster, preferring rendered objects over raw manifests."""
 
     def __init__(
         self,
@@ -98,13 +99,13 @@ class Deliveries:
         prefix: str,
         known: dict[str, Ignored],
     ) -> None:
-        """prefix: the folder that an OCI artifact was made of. known: the rules of ignoring, by their text."""
-        self._files, self._sources, self._prefix, self._known = files, sources, prefix, known
+        """``prefix`` is the root folder of an OCI artifact. ``known`` caches ignore rules by their text."""
+        self._files, self._sources, self._prefix, self._ignore_rules = files, sources, prefix, known
         self._written = [one for one in written if one.kind == GENERATOR]
         self._rendered: list[Object] = []
-        self._made: dict[object, Delivery] = {}
+        self._cache: dict[object, Delivery] = {}
         self._artifacts: dict[int, dict[str, _Artifact]] = {}
-        self._elsewhere = Delivery(files, copies={}, open=("",))
+        self._external = Delivery(files, copies={}, open=("",))
 
     def learn(self, objects: Iterable[Object]) -> None:
         """Note the sources among rendered objects."""
@@ -125,7 +126,7 @@ class Deliveries:
         return frozenset(name for one in self._rendered for name in self._artifacts_of(one))
 
     def of(self, reference: Any, by: Object) -> Delivery | None:
-        """What a ``sourceRef`` yields; None for an artifact that no generator makes."""
+        """Resolve a ``sourceRef`` to its content. Return None for an artifact that no generator creates."""
         kind, name = str(get(reference, "kind", default=GIT)), str(get(reference, "name", default=SYSTEM))
         if kind == ARTIFACT:
             for generators in (self._rendered, self._written):
@@ -139,20 +140,20 @@ class Deliveries:
         if kind == "HelmChart" or (
             source and address(str(source.get("spec", "url"))) not in self._sources.own
         ):
-            return self._elsewhere
+            return self._external
         source = next((one for one in rendered if one.namespace == namespace), source)
         key = id(source) if source else (kind, name)
-        if key not in self._made:
-            self._made[key] = self._elsewhere  # for one that includes itself
-            self._made[key] = self._repository(source, name) if kind == GIT else self._pushed(source, kind)
-        # One that is only written may be that of another cluster.
+        if key not in self._cache:
+            self._cache[key] = self._external  # stops recursive includes
+            self._cache[key] = self._repository(source, name) if kind == GIT else self._pushed(source, kind)
+        # A source that this cluster has not rendered may belong to another cluster.
         is_of_cluster = source is None or source in rendered or source.file == by.file
-        if not is_of_cluster and (key, "written") not in self._made:
-            self._made[key, "written"] = replace(self._made[key], sure=False, defects=())
-        return self._made[key if is_of_cluster else (key, "written")]
+        if not is_of_cluster and (key, "written") not in self._cache:
+            self._cache[key, "written"] = replace(self._cache[key], sure=False, defects=())
+        return self._cache[key if is_of_cluster else (key, "written")]
 
     def defects(self) -> Iterator[Undelivered]:
-        """Why rendered sources cannot be made, whether anything uses them or not."""
+        """Yield the errors that prevent rendered sources from being built, including unused sources."""
         for one in self._rendered:
             made = (
                 [self.of({"kind": GIT, "name": one.name}, one)]
@@ -163,12 +164,12 @@ class Deliveries:
 
     def _ignored(self, source: Object | None) -> Ignored:
         own = str(source.get("spec", "ignore", default="")) if source else ""
-        if own not in self._known:
-            self._known[own] = sourceignore.ignored(self._files, own)
-        return self._known[own]
+        if own not in self._ignore_rules:
+            self._ignore_rules[own] = sourceignore.ignored(self._files, own)
+        return self._ignore_rules[own]
 
     def _pushed(self, source: Object | None, kind: str) -> Delivery:
-        """What an image or a bucket has was chosen when it was pushed."""
+        """Approximate an OCI artifact or bucket, whose real content was chosen when it was pushed."""
         return Delivery(self._files, None if kind == "OCIRepository" else self._ignored(source), sure=False)
 
     def _repository(self, source: Object | None, name: str) -> Delivery:
@@ -204,7 +205,7 @@ class Deliveries:
         return self._with_includes(whole, source) if source.get("spec", "include") else whole
 
     def _follows_the_checkout(self, source: Object) -> bool:
-        """A tag, or another branch than that of the root, may have other files."""
+        """Whether a source tracks the root's branch. A tag or another branch may have different files."""
         root = self._sources.named({"kind": GIT, "name": SYSTEM}, source)
         branch, followed = _branch(source), {_branch(root)} if root else {"", "main", "master"}
         return branch is not None and (source.name == SYSTEM or branch in followed)
@@ -213,7 +214,7 @@ class Deliveries:
         copies, opened, defects, sure = dict(own.files), list(own.open), list(own.defects), own.sure
         for at, include in enumerate(maps(source.get("spec", "include"))):
             name = str(get(include, "repository", "name"))
-            other = self.of({"kind": GIT, "name": name}, source) or self._elsewhere
+            other = self.of({"kind": GIT, "name": name}, source) or self._external
             origin = join("", str(include.get("fromPath") or "").lstrip("/"))
             target = join("", str(include.get("toPath") or name).lstrip("/"))
             if other.is_open(origin) or not other.sure:
@@ -244,7 +245,7 @@ class Deliveries:
         """The source that "@alias" stands for."""
         for reference in maps(generator.get("spec", "sources")):
             if f"@{reference.get('alias')}" == alias:
-                found = self.of(reference, generator) or self._elsewhere
+                found = self.of(reference, generator) or self._external
                 if self._prefix and found.copies is None:
                     below = {path: file for path, file in found.files.items() if within(path, self._prefix)}
                     return replace(
@@ -255,10 +256,10 @@ class Deliveries:
 
     def _artifact(self, artifact: _Artifact) -> Delivery:
         key = id(artifact.generator), artifact.name
-        if key not in self._made:
-            self._made[key] = self._elsewhere  # for one that is copied from itself
-            self._made[key] = self._copied(artifact)
-        return self._made[key]
+        if key not in self._cache:
+            self._cache[key] = self._external  # stops recursive copies
+            self._cache[key] = self._copied(artifact)
+        return self._cache[key]
 
     def _copied(self, artifact: _Artifact) -> Delivery:
         generator, steps = artifact.generator, ("spec", "artifacts", artifact.index, "copy")
@@ -288,7 +289,7 @@ class Deliveries:
                     merged.add(path)
                 elif base_of(path):
                     copies[path] = source.files[name]
-        # The artifact is packed without what Flux leaves out by default.
+        # Flux's default ignore rules apply when the artifact is packed.
         unpacked = sourceignore.ignored(Files(self._files.root, ()))
         packed = {path: file for path, file in copies.items() if not unpacked(path)}
         return Delivery(self._files, None, packed, tuple(opened), frozenset(merged), sure, tuple(defects))
@@ -304,7 +305,7 @@ def _branch(source: Object) -> str | None:
 
 @dataclass(frozen=True, slots=True)
 class Supply:
-    """The sources of a cluster, all its objects, and what its Kustomizations lack."""
+    """A cluster's sources and objects, and the paths that its Kustomizations need but do not get."""
 
     deliveries: Deliveries
     objects: tuple[Object, ...]

@@ -24,13 +24,12 @@ _READ = {".yaml": "yaml", ".yml": "yaml", ".tf": "hcl", ".tofu": "hcl", ".sh": "
 
 @dataclass(frozen=True)
 class Files:
-    """The files of a checkout that Git does not ignore; without Git, all except generated ones.
+    """The files of a checkout that Git does not ignore; without Git, all except generated files.
 
-    ``names`` are POSIX paths relative to ``root``, sorted, without ``links``: symbolic links within the checkout.
-    ``refused`` says of other entries why they are not opened.
-
-    The view of an artifact has ``copies`` as its only entries: each path with the file that it is a copy of. Its
-    ``open`` folders also get files from elsewhere.
+    ``names`` are sorted POSIX paths relative to ``root``. Symbolic links within the checkout are listed separately in
+    ``links``. ``refused`` gives the reason why each other entry is not opened.
+    For a source artifact, ``copies`` holds the only entries and maps each path to its original file. The ``open``
+    folders also receive external files.
     """
 
     root: Path
@@ -60,11 +59,11 @@ class Files:
         return name in self._all
 
     def ending(self, *suffixes: str) -> tuple[str, ...]:
-        """The names that end so, whatever their case."""
+        """Return the file names with one of these suffixes, ignoring case."""
         return tuple(name for name in self.names if name.lower().endswith(suffixes))
 
     def real(self, name: str) -> str:
-        """The name that a path has without links."""
+        """Resolve symbolic links and artifact copies to the original path."""
         if self.copies:
             return self.copies.get(name, name)
         if not any(name == link or name.startswith(f"{link}/") for link in self.links):
@@ -73,7 +72,7 @@ class Files:
         return "" if path == "." else path
 
     def size(self, name: str) -> int:
-        """The bytes of a file; 0 if it is gone."""
+        """Return the size of a file in bytes, or 0 if it no longer exists."""
         try:
             return (self.root / name).stat().st_size
         except OSError:
@@ -95,7 +94,7 @@ class Files:
         return data.decode("utf-16" if wide else "utf-8-sig").replace("\r\n", "\n")
 
     def glance(self, name: str) -> str | None:
-        """The text of a file, as well as it can be had; None if not at all."""
+        """Return a file's text with undecodable bytes replaced, or None if it cannot be read."""
         try:
             return self.data(name).decode("utf-8", "replace").replace("\0", "")
         except (OSError, limits.Beyond):
@@ -110,7 +109,7 @@ class Files:
             return ""
 
     def failure(self, name: str, kind: str, error: Exception) -> Unread:
-        """The file as unread, for an error of ``data`` or ``text``."""
+        """Convert an error from ``data`` or ``text`` to an ``Unread`` record."""
         why = str(error)
         if isinstance(error, OSError):
             why = f"it cannot be opened: {error.strerror}"
@@ -154,7 +153,7 @@ def discover(root: Path, known: Iterable[str] = ()) -> Files:
 
 def _of_git(root: Path) -> list[str]:
     """The files that Git does not ignore; none without Git or outside a checkout."""
-    # The monitor is a program that the checkout's configuration names.
+    # Disable fsmonitor, which would run a program named in the checkout's configuration.
     git = [
         "git",
         "-c",

@@ -1,4 +1,4 @@
-"""Flux: its Kustomizations, and which of them a cluster really has."""
+"""Typed models of Flux Kustomizations and of the clusters that apply them."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ GROUP = "kustomize.toolkit.fluxcd.io"
 
 @dataclass(frozen=True, slots=True)
 class Reference:
-    """A name that stands for another object, and where it is written."""
+    """A reference to another object, with the file and line where it is written."""
 
     kind: str
     namespace: str
@@ -29,11 +29,11 @@ class Reference:
 
 @dataclass(frozen=True, slots=True)
 class FluxKustomization:
-    """A Kustomization of Flux.
+    """A Flux Kustomization.
 
     ``path`` is its folder in the repository, "" for the root, ``None`` when its source is another repository or the
     path is not known. ``timeout`` and ``interval`` are seconds; ``None`` when not given (Flux then waits for
-    ``interval``). ``rooted`` tells whether a cluster really has it.
+    ``interval``). ``rooted`` tells whether it is reachable from a cluster's root Kustomization.
     """
 
     object: Object
@@ -71,11 +71,11 @@ class Unset:
 
 @dataclass(frozen=True)
 class Cluster:
-    """What one cluster gets from this repository through Flux, from its root on.
+    """Everything that Flux applies to one cluster, starting from the root Kustomization.
 
-    ``name`` is the folder that the root points to. ``objects`` are all that the rooted Kustomizations yield; each
-    says by ``renderer`` ("namespace/name") which one yields it. ``guessed``: nothing says that the root is one, so
-    it may be a part of another. ``variables`` are the names that any of its Kustomizations substitutes.
+    ``name`` is the root's folder. ``objects`` are the rendered objects; the ``renderer`` ("namespace/name") of each
+    is its Kustomization. ``guessed`` means that the root was inferred and may be part of another cluster.
+    ``variables`` are the names that any Kustomization substitutes.
     """
 
     name: str
@@ -97,12 +97,12 @@ class Cluster:
 
 
 def is_kustomization(one: Object) -> bool:
-    """Whether it is a Kustomization of Flux (and not a kustomization.yaml)."""
+    """Whether an object is a Flux Kustomization, as opposed to a kustomization.yaml."""
     return one.kind == "Kustomization" and one.group == GROUP
 
 
 def kustomization(one: Object, path: str | None, *, rooted: bool) -> FluxKustomization:
-    """The typed form of an object."""
+    """Parse an object into a ``FluxKustomization``."""
     source = one.get("spec", "sourceRef", default={})
     return FluxKustomization(
         object=one,

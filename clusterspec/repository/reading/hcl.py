@@ -46,7 +46,7 @@ class Block:
         return Place(self.file, line(self.body, *path) if path else self.line)
 
     def inner(self, kind: str) -> tuple[Block, ...]:
-        """The blocks of this kind directly inside of it."""
+        """Return the direct child blocks of this kind."""
         return tuple(each for each in self.blocks if each.kind == kind)
 
 
@@ -161,7 +161,7 @@ def _of_type(node: Node | None, kind: str) -> Iterator[Node]:
 
 
 def all_blocks(blocks: tuple[Block, ...]) -> Iterator[Block]:
-    """The blocks and all inside of them."""
+    """Yield the blocks and all nested blocks."""
     for block in blocks:
         yield block
         yield from all_blocks(block.blocks)
