@@ -76,40 +76,43 @@ class Audit:
     @property
     def summary(self) -> str:
         """A one-line count of the files and objects that were read."""
-        read = self.repository
-        judged = {one.file for one in read.manifests}
+        repository = self.repository
+        checked_files = {obj.file for obj in repository.manifests}
         parts = {
-            "files": len(read.files.names),
-            "YAML documents": len(read.documents),
-            "rendered folders": len(read.renders),
-            "objects": len(read.objects),
-            "objects of charts": len(read.charted),
-            "objects that nothing applies": len(read.unused),
+            "files": len(repository.files.names),
+            "YAML documents": len(repository.documents),
+            "rendered folders": len(repository.renders),
+            "objects": len(repository.objects),
+            "objects of charts": len(repository.charted),
+            "objects that nothing applies": len(repository.unused),
             "example objects, checked only for secrets": sum(
-                one.file not in judged and bool(NOT_APPLIED.search(one.file)) for one in read.written
+                obj.file not in checked_files and bool(NOT_APPLIED.search(obj.file))
+                for obj in repository.written
             ),
-            "Flux Kustomizations": len(read.kustomizations),
-            "HCL blocks": len(read.blocks),
-            "scripts": len(read.scripts),
+            "Flux Kustomizations": len(repository.kustomizations),
+            "HCL blocks": len(repository.blocks),
+            "scripts": len(repository.scripts),
         }
         return ", ".join(f"{number} {name}" for name, number in parts.items() if number)
 
 
 def audit(repository: Repository, rules: Iterable[Decision], waivers: Waivers, today: date) -> Audit:
     """Check every rule."""
-    permits = _Permits(waivers)
-    every = [(each, permits.find_waiver(UNREAD, each)) for each in repository.unread]
-    unread = tuple(each for each, waiver in every if waiver is None)
-    waived = tuple((each, waiver) for each, waiver in every if waiver is not None)
-    judgements = {rule.slug: _judge(rule, repository, unread, permits) for rule in rules}
-    problems = waivers.problems(permits.used, judgements, today)
+    matcher = _WaiverMatcher(waivers)
+    unread_with_waivers = [
+        (unreadable, matcher.find_waiver(UNREAD, unreadable)) for unreadable in repository.unread
+    ]
+    unread = tuple(unreadable for unreadable, waiver in unread_with_waivers if waiver is None)
+    waived = tuple((unreadable, waiver) for unreadable, waiver in unread_with_waivers if waiver is not None)
+    judgements = {rule.slug: _run_rule_safely(rule, repository, unread, matcher) for rule in rules}
+    problems = waivers.problems(matcher.used, judgements, today)
     # A disabled rule reads nothing, so its baseline entries cannot be counted as fixed.
-    checked = {UNREAD, *(slug for slug, judged in judgements.items() if judged.rule.reads)}
-    mended = sum(count for entry, count in permits.left.items() if entry.rule in checked)
-    return Audit(repository, judgements, unread, waived, problems, mended)
+    checked = {UNREAD, *(slug for slug, rule_result in judgements.items() if rule_result.rule.reads)}
+    fixed_count = sum(count for entry, count in matcher.left.items() if entry.rule in checked)
+    return Audit(repository, judgements, unread, waived, problems, fixed_count)
 
 
-class _Permits:
+class _WaiverMatcher:
     """Matches findings to waivers, exclusions and the baseline, and tracks which entries were used."""
 
     def __init__(self, waivers: Waivers) -> None:
@@ -118,49 +121,52 @@ class _Permits:
         self.left = Counter(waivers.baseline)
         self._earlier = Counter(waivers.earlier)
 
-    def find_waiver(self, rule: str, each: Violation | Unsure | Unread) -> Waiver | None:
-        was_there = self._was_there(rule, each)
-        if waiver := self._waivers.of_finding(rule, each.object):
+    def find_waiver(self, rule: str, finding: Violation | Unsure | Unread) -> Waiver | None:
+        was_there = self._is_preexisting(rule, finding)
+        if waiver := self._waivers.of_finding(rule, finding.object):
             self.used.add(waiver)
             return waiver
         if any(
-            fnmatchcase(each.place.file, pattern) or within(each.place.file, pattern.rstrip("/") or "/")
+            fnmatchcase(finding.place.file, pattern) or within(finding.place.file, pattern.rstrip("/") or "/")
             for pattern in self._waivers.excluded
         ):
-            return Waiver(each.place, rule, each.object, EXCLUDED, date.max)
-        if self.left and self.left[entry := baseline.entry(rule, each)] > 0:
+            return Waiver(finding.place, rule, finding.object, EXCLUDED, date.max)
+        if self.left and self.left[entry := baseline.entry(rule, finding)] > 0:
             self.left[entry] -= 1
-            return Waiver(each.place, rule, each.object, IN_BASELINE, date.max)
-        return Waiver(each.place, rule, each.object, EARLIER, date.max) if was_there else None
+            return Waiver(finding.place, rule, finding.object, IN_BASELINE, date.max)
+        return Waiver(finding.place, rule, finding.object, EARLIER, date.max) if was_there else None
 
-    def _was_there(self, rule: str, each: Violation | Unsure | Unread) -> bool:
+    def _is_preexisting(self, rule: str, finding: Violation | Unsure | Unread) -> bool:
         if not self._earlier:
             return False
-        identity = baseline.identity(rule, each)
+        identity = baseline.identity(rule, finding)
         self._earlier[identity] -= 1
         return self._earlier[identity] >= 0
 
 
-def _judge(
-    rule: Decision, repository: Repository, unread: tuple[Unread, ...], permits: _Permits
+def _run_rule_safely(
+    rule: Decision, repository: Repository, unread: tuple[Unread, ...], matcher: _WaiverMatcher
 ) -> Judgement:
     began = time.perf_counter()
     try:
-        with _deadline():
-            judged = _hold(rule, repository, unread, permits)
+        with _limit_cpu_time():
+            rule_result = _evaluate_rule(rule, repository, unread, matcher)
     except Exception as error:  # noqa: BLE001 - one broken rule does not stop the others
         frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
         where = f"line {frames[-1].f_lineno} of {frames[-1].f_code.co_filename}"
         why = f"the rule itself broke: {type(error).__name__}: {error} ({where})"
         # The object that the rule was processing tells the user which file to look at.
-        held = (each for frame in reversed(frames) for each in frame.f_locals.values())
-        place = next((each.at() for each in held if isinstance(each, Object | Document | Block)), Place("."))
-        judged = Judgement(rule, Verdict.UNKNOWN, unsure=(Unsure(place, place.file, why),), why=why)
-    return replace(judged, seconds=time.perf_counter() - began)
+        frame_locals = (variable for frame in reversed(frames) for variable in frame.f_locals.values())
+        place = next(
+            (variable.at() for variable in frame_locals if isinstance(variable, Object | Document | Block)),
+            Place("."),
+        )
+        rule_result = Judgement(rule, Verdict.UNKNOWN, unsure=(Unsure(place, place.file, why),), why=why)
+    return replace(rule_result, seconds=time.perf_counter() - began)
 
 
 @contextmanager
-def _deadline() -> Generator[None]:
+def _limit_cpu_time() -> Generator[None]:
     """Interrupt a rule that exceeds its CPU time limit. Only the main thread receives signals."""
     if threading.current_thread() is not threading.main_thread():
         yield
@@ -169,16 +175,18 @@ def _deadline() -> Generator[None]:
     def late(*_: object) -> None:
         raise TimeoutError(f"it took more than the limit of {limits.RULE_SECONDS} seconds")
 
-    before = signal.signal(signal.SIGVTALRM, late)
+    previous_handler = signal.signal(signal.SIGVTALRM, late)
     signal.setitimer(signal.ITIMER_VIRTUAL, limits.RULE_SECONDS)
     try:
         yield
     finally:
         signal.setitimer(signal.ITIMER_VIRTUAL, 0)
-        signal.signal(signal.SIGVTALRM, before)
+        signal.signal(signal.SIGVTALRM, previous_handler)
 
 
-def _hold(rule: Decision, repository: Repository, unread: tuple[Unread, ...], permits: _Permits) -> Judgement:
+def _evaluate_rule(
+    rule: Decision, repository: Repository, unread: tuple[Unread, ...], matcher: _WaiverMatcher
+) -> Judgement:
     missing = tuple(filter(rule.is_hidden_by, unread))
     reason = rule.applies(repository)
     if reason:
@@ -190,19 +198,21 @@ def _hold(rule: Decision, repository: Repository, unread: tuple[Unread, ...], pe
     outside: list[Unsure] = []
     warns = rule.warns and rule.lenient and repository.earlier is None
     waived: list[tuple[Violation | Unsure, Waiver]] = []
-    for each in sorted(set(rule.check(repository)), key=lambda one: (one.place, one.object, str(one))):
-        if isinstance(each, Violation) and each.unread is not None and each.unread not in unread:
+    for finding in sorted(
+        set(rule.check(repository)), key=lambda finding: (finding.place, finding.object, str(finding))
+    ):
+        if isinstance(finding, Violation) and finding.unread is not None and finding.unread not in unread:
             continue
-        if waiver := permits.find_waiver(rule.slug, each):
-            waived.append((each, waiver))
-        elif each.minor and rule.lenient:
+        if waiver := matcher.find_waiver(rule.slug, finding):
+            waived.append((finding, waiver))
+        elif finding.minor and rule.lenient:
             continue
-        elif isinstance(each, Violation):
-            violations.append(each)
-        elif each.outside or rule.only_where_read or warns:
-            outside.append(each)
+        elif isinstance(finding, Violation):
+            violations.append(finding)
+        elif finding.outside or rule.only_where_read or warns:
+            outside.append(finding)
         else:
-            unsure.append(each)
+            unsure.append(finding)
     verdict = (
         Verdict.FAIL if violations and not warns else Verdict.UNKNOWN if unsure or missing else Verdict.PASS
     )

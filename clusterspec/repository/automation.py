@@ -14,13 +14,13 @@ _KEY = re.compile(r"headscale_pre_auth_key|tailscale_tailnet_key|preauthkeys\W+c
 def key_blocks(repo: Repository) -> dict[str, tuple[str, ...]]:
     """The type and the name of each resource and data source that creates a key for the tailnet."""
     return {
-        f"{each} in {each.file}": each.labels
-        for each in repo.blocks
-        if each.kind in {"data", "resource"} and _KEY.search(f"{each.labels[:1]} {_text(each)}")
+        f"{block} in {block.file}": block.labels
+        for block in repo.blocks
+        if block.kind in {"data", "resource"} and _KEY.search(f"{block.labels[:1]} {_join_strings(block)}")
     }
 
 
-def _text(block: Block) -> str:
+def _join_strings(block: Block) -> str:
     """Join all strings of a block and of its nested blocks, such as provisioners."""
-    own = (value for _, value in walk(block.body) if isinstance(value, str))
-    return " ".join((*own, *map(_text, block.blocks)))
+    strings = (value for _, value in walk(block.body) if isinstance(value, str))
+    return " ".join((*strings, *map(_join_strings, block.blocks)))

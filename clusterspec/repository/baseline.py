@@ -23,7 +23,7 @@ from clusterspec.state.formats import Format
 
 NAME = "clusterspec-baseline.toml"
 FORMAT = Format("baseline")
-_CHANGES = re.compile(
+_VOLATILE_TEXT = re.compile(
     r"(?<=\.yaml):\d+|(?<=\.yml):\d+| and \d+ more$|, and there is .*|: not rendered here: .*|\b0xc[0-9a-f]{9}\b"
 )
 """Message parts that are not hashed: context such as line numbers, and memory addresses from Kustomize."""
@@ -38,46 +38,52 @@ class Entry(NamedTuple):
     digest: str
 
 
-def entry(rule: str, each: Violation | Unsure | Unread) -> Entry:
+def entry(rule: str, finding: Violation | Unsure | Unread) -> Entry:
     """Return the baseline entry that matches a finding."""
-    said = _CHANGES.sub("", each.found if isinstance(each, Violation) else each.why)
-    digest = hashlib.sha256(paths.shown(said).encode()).hexdigest()[:12]
-    return Entry(rule, paths.shown(each.place.file), paths.shown(_CHANGES.sub("", each.object)), digest)
+    message = _VOLATILE_TEXT.sub("", finding.found if isinstance(finding, Violation) else finding.why)
+    digest = hashlib.sha256(paths.shown(message).encode()).hexdigest()[:12]
+    return Entry(
+        rule, paths.shown(finding.place.file), paths.shown(_VOLATILE_TEXT.sub("", finding.object)), digest
+    )
 
 
-def identity(rule: str, each: Violation | Unsure | Unread) -> Entry:
+def identity(rule: str, finding: Violation | Unsure | Unread) -> Entry:
     """Return a key that identifies a finding across commits. The key omits the file, which may have moved.
 
     Unreadable input gets a new key when its text changes, because the change itself was then not checked.
     """
-    found = entry(rule, each)
-    if isinstance(each, Unread):
-        return found._replace(file=hashlib.sha256(paths.shown(each.text or "").encode()).hexdigest())
-    return found._replace(file="")
+    baseline_entry = entry(rule, finding)
+    if isinstance(finding, Unread):
+        return baseline_entry._replace(
+            file=hashlib.sha256(paths.shown(finding.text or "").encode()).hexdigest()
+        )
+    return baseline_entry._replace(file="")
 
 
 def load(path: Path, shown: str) -> Counter[Entry]:
     """Read a baseline. Raises ``stored.BadFile``."""
     document = stored.toml(path, shown, FORMAT, stored.LARGEST)[0]
-    listed = document.pop("findings", None)
-    if document or not isinstance(listed, list) or not all(map(_is_entry, listed)):
+    tables = document.pop("findings", None)
+    if document or not isinstance(tables, list) or not all(map(_is_entry, tables)):
         raise stored.BadFile(f"{shown}: not a valid baseline; regenerate it with --write-baseline")
-    return Counter(Entry(**each) for each in listed)
+    return Counter(Entry(**table) for table in tables)
 
 
 def _is_entry(table: object) -> bool:
     return (
         isinstance(table, dict)
         and table.keys() == set(Entry._fields)
-        and all(isinstance(each, str) for each in table.values())
+        and all(isinstance(value, str) for value in table.values())
     )
 
 
 def write(path: Path, entries: Iterable[Entry]) -> None:
     """Write a baseline atomically, with one sorted line per finding. Raises ``OSError``."""
     rows = (
-        ", ".join(f"{key} = {json.dumps(value, ensure_ascii=False)}" for key, value in each._asdict().items())
-        for each in sorted(entries)
+        ", ".join(
+            f"{key} = {json.dumps(value, ensure_ascii=False)}" for key, value in finding._asdict().items()
+        )
+        for finding in sorted(entries)
     )
     lines = [
         "# Written by: clusterspec decisions --write-baseline",

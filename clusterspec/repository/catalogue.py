@@ -25,14 +25,18 @@ OF_A_CHANGE = {
 
 
 @cache
-def _texts() -> tuple[str, ...]:
+def _read_features() -> tuple[str, ...]:
     return tuple(file.read_text(encoding="utf-8") for file in sorted(FEATURES.glob("*.feature")))
 
 
 @cache
 def decisions() -> Mapping[str, tuple[str, str]]:
     """Map each rule name to the title and description of its scenario."""
-    return {rule: (title, why) for text in _texts() for title, why, rule in _DECISION.findall(text)}
+    return {
+        rule: (title, rationale)
+        for text in _read_features()
+        for title, rationale, rule in _DECISION.findall(text)
+    }
 
 
 def described(rule: str) -> tuple[str, str]:
@@ -42,5 +46,5 @@ def described(rule: str) -> tuple[str, str]:
 
 def not_covered(rule: str) -> str:
     """Return the "Not covered" note from a rule's feature file."""
-    text = next(each for each in _texts() if f"no violation of {rule}\n" in each)
-    return found[1] if (found := _NOT_COVERED.search(text)) else ""
+    text = next(feature for feature in _read_features() if f"no violation of {rule}\n" in feature)
+    return match[1] if (match := _NOT_COVERED.search(text)) else ""

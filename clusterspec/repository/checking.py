@@ -18,7 +18,7 @@ from clusterspec.repository.waivers import Waivers
 
 STAGED = "staged"
 """The kind of the temporary folders in which a repository is rendered."""
-_HELD_BY_A_BASELINE = {"jobs-run-once", "timeouts-nest", "tls-is-verified", "wait-or-health-checks"}
+_FORMER_DEFAULT_RULES = {"jobs-run-once", "timeouts-nest", "tls-is-verified", "wait-or-health-checks"}
 """Rules that used to be enabled by default. They stay enabled for a baseline that has entries for them."""
 
 
@@ -34,7 +34,7 @@ class Terms:
     @property
     def kinds(self) -> set[str]:
         """The kinds of files that the rules need."""
-        return {kind for each in self.rules for kind in each.reads}
+        return {kind for rule in self.rules for kind in rule.reads}
 
     def read(self, temporary: Path | None = None) -> Repository:
         """Parse the files that the rules need."""
@@ -46,41 +46,53 @@ class Terms:
         return audit(repository, self.rules, self.waivers, datetime.now(UTC).date())
 
 
-def terms(root: Path, of_waivers: Path, of_baseline: Path | None, enable: Iterable[str] = ()) -> Terms:
+def terms(root: Path, waivers_file: Path, baseline_file: Path | None, enable: Iterable[str] = ()) -> Terms:
     """Load the settings, waivers and baseline, where they exist. Raises ``stored.BadFile``."""
-    own = root / settings.NAME
-    chosen = settings.load(own, discover()) if own.exists() else Settings()
-    allowed = waivers.load(of_waivers, _shown(root, of_waivers)) if of_waivers.exists() else Waivers()
-    enable = (*enable, *held_by(of_baseline))
-    # A waiver for a rule implicitly enables that rule.
-    chosen = replace(chosen, enable=(*chosen.enable, *enable, *(each.rule for each in allowed.waivers)))
-    found = Terms(
-        root, chosen.applied(discover().values()), replace(allowed, excluded=chosen.exclude), chosen.provided
+    settings_file = root / settings.NAME
+    repo_settings = settings.load(settings_file, discover()) if settings_file.exists() else Settings()
+    allowed = (
+        waivers.load(waivers_file, _display_path(root, waivers_file)) if waivers_file.exists() else Waivers()
     )
-    return with_baseline(found, of_baseline) if of_baseline is not None and of_baseline.exists() else found
+    enable = (*enable, *held_by(baseline_file))
+    # A waiver for a rule implicitly enables that rule.
+    repo_settings = replace(
+        repo_settings, enable=(*repo_settings.enable, *enable, *(waiver.rule for waiver in allowed.waivers))
+    )
+    config = Terms(
+        root,
+        repo_settings.applied(discover().values()),
+        replace(allowed, excluded=repo_settings.exclude),
+        repo_settings.provided,
+    )
+    return (
+        with_baseline(config, baseline_file)
+        if baseline_file is not None and baseline_file.exists()
+        else config
+    )
 
 
-def held_by(of_baseline: Path | None) -> set[str]:
+def held_by(baseline_file: Path | None) -> set[str]:
     """Return the optional rules that stay enabled because the baseline has entries for them."""
     try:
-        entries = baseline.load(of_baseline, baseline.NAME) if of_baseline else ()
+        entries = baseline.load(baseline_file, baseline.NAME) if baseline_file else ()
     except stored.BadFile:
         return set()
-    return {entry.rule for entry in entries} & _HELD_BY_A_BASELINE
+    return {entry.rule for entry in entries} & _FORMER_DEFAULT_RULES
 
 
-def with_baseline(found: Terms, file: Path) -> Terms:
+def with_baseline(config: Terms, file: Path) -> Terms:
     """Return a copy of the configuration with the baseline from ``file``. Raises ``stored.BadFile``."""
     return replace(
-        found, waivers=replace(found.waivers, baseline=baseline.load(file, _shown(found.root, file)))
+        config,
+        waivers=replace(config.waivers, baseline=baseline.load(file, _display_path(config.root, file))),
     )
 
 
-def _shown(root: Path, file: Path) -> str:
+def _display_path(root: Path, file: Path) -> str:
     return (file.relative_to(root) if file.is_relative_to(root) else file).as_posix()
 
 
 def decisions(checked: Audit) -> Iterator[model.Decision]:
     """Convert the audited rules to the report model."""
-    for slug, each in checked.judgements.items():
-        yield model.Decision(slug, *catalogue.described(slug), each.rule.incident)
+    for slug, rule_result in checked.judgements.items():
+        yield model.Decision(slug, *catalogue.described(slug), rule_result.rule.incident)

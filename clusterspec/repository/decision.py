@@ -121,7 +121,7 @@ def kinds(*names: str) -> str:
 @cache
 def discover() -> Mapping[str, Decision]:
     """All rules by slug, in the order of their files. Raises ``ValueError`` for a module without its rule."""
-    found: dict[str, Decision] = {}
+    rules: dict[str, Decision] = {}
     for module in pkgutil.iter_modules(rules_package.__path__):
         if module.name.startswith("_"):
             continue
@@ -129,5 +129,5 @@ def discover() -> Mapping[str, Decision]:
         slug = module.name.replace("_", "-")
         if not isinstance(rule, Decision) or rule.slug != slug:
             raise ValueError(f"repository/rules/{module.name}.py holds no DECISION with the slug {slug}")
-        found[rule.slug] = rule
-    return found
+        rules[rule.slug] = rule
+    return rules

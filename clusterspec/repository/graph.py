@@ -43,65 +43,76 @@ class Graph:
 
 def of(cluster: Cluster) -> Graph:
     """Build the dependency graph of a cluster, without its root Kustomization."""
-    members = {one.key: one for one in cluster.kustomizations if one.key != cluster.root.key}
-    wants = {key: [(each.namespace, each.name) for each in one.depends_on] for key, one in members.items()}
-    missing = {target for targets in wants.values() for target in targets if target not in members}
-    everything: dict[Key, list[Key]] = {**wants, **{key: [] for key in missing}}
-    order, cyclic = _ordered(everything)
-    waits = {key: _patience(members.get(key)) for key in everything}
+    members = {
+        kustomization.key: kustomization
+        for kustomization in cluster.kustomizations
+        if kustomization.key != cluster.root.key
+    }
+    dependencies = {
+        key: [(reference.namespace, reference.name) for reference in kustomization.depends_on]
+        for key, kustomization in members.items()
+    }
+    missing = {target for targets in dependencies.values() for target in targets if target not in members}
+    nodes: dict[Key, list[Key]] = {**dependencies, **{key: [] for key in missing}}
+    order, cyclic = _sort_topologically(nodes)
+    timeouts = {key: _effective_timeout(members.get(key)) for key in nodes}
     depth: dict[Key, int] = {}
-    whole: dict[Key, float] = {}
-    through: dict[Key, Key | None] = {}
+    total_seconds: dict[Key, float] = {}
+    predecessors: dict[Key, Key | None] = {}
     for key in order:
-        before = [each for each in everything[key] if each in depth]
-        depth[key] = 1 + max((depth[each] for each in before), default=-1)
-        through[key] = max(before, key=lambda each: (whole[each], each), default=None)
-        whole[key] = waits[key] + (whole[came] if (came := through[key]) is not None else 0)
-    chain = _chain(whole, through)
-    names = {key: _name(key, everything) for key in everything}
+        before = [node for node in nodes[key] if node in depth]
+        depth[key] = 1 + max((depth[node] for node in before), default=-1)
+        predecessors[key] = max(before, key=lambda node: (total_seconds[node], node), default=None)
+        total_seconds[key] = timeouts[key] + (
+            total_seconds[predecessor] if (predecessor := predecessors[key]) is not None else 0
+        )
+    chain = _find_critical_path(total_seconds, predecessors)
+    names = {key: _display_name(key, nodes) for key in nodes}
     return Graph(
         cluster=cluster.name,
         nodes=tuple(
-            Node(names[key], depth[key], waits[key], key in chain, key in missing, key in cyclic)
-            for key in sorted(everything, key=lambda each: (depth[each], names[each]))
+            Node(names[key], depth[key], timeouts[key], key in chain, key in missing, key in cyclic)
+            for key in sorted(nodes, key=lambda node: (depth[node], names[node]))
         ),
-        edges=tuple(sorted((names[target], names[key]) for key in everything for target in everything[key])),
+        edges=tuple(sorted((names[target], names[key]) for key in nodes for target in nodes[key])),
         critical=tuple(names[key] for key in chain),
-        seconds=whole[chain[-1]] if chain else 0.0,
+        seconds=total_seconds[chain[-1]] if chain else 0.0,
     )
 
 
-def _ordered(wants: Mapping[Key, Iterable[Key]]) -> tuple[list[Key], frozenset[Key]]:
+def _sort_topologically(dependencies: Mapping[Key, Iterable[Key]]) -> tuple[list[Key], frozenset[Key]]:
     """Return the nodes in dependency order, breaking cycles, and the set of nodes that are on a cycle."""
-    wants = {key: list(targets) for key, targets in wants.items()}
+    dependencies = {key: list(targets) for key, targets in dependencies.items()}
     cyclic: set[Key] = set()
     while True:
         try:
-            order = list(graphlib.TopologicalSorter(wants).static_order())
-        except graphlib.CycleError as found:
-            round_trip: list[Key] = found.args[1]
-            cyclic.update(round_trip)
+            order = list(graphlib.TopologicalSorter(dependencies).static_order())
+        except graphlib.CycleError as error:
+            cycle: list[Key] = error.args[1]
+            cyclic.update(cycle)
             # In the cycle of the sorter, each node depends on the one before it.
-            wants[round_trip[1]] = [each for each in wants[round_trip[1]] if each != round_trip[0]]
+            dependencies[cycle[1]] = [node for node in dependencies[cycle[1]] if node != cycle[0]]
             continue
         return order, frozenset(cyclic)
 
 
-def _patience(one: FluxKustomization | None) -> float:
+def _effective_timeout(kustomization: FluxKustomization | None) -> float:
     """How long Flux waits for a Kustomization at most: its timeout, which is its interval when none is given."""
-    return 0.0 if one is None else one.timeout or one.interval or 0.0
+    return 0.0 if kustomization is None else kustomization.timeout or kustomization.interval or 0.0
 
 
-def _chain(whole: Mapping[Key, float], through: Mapping[Key, Key | None]) -> list[Key]:
+def _find_critical_path(
+    total_seconds: Mapping[Key, float], predecessors: Mapping[Key, Key | None]
+) -> list[Key]:
     chain: list[Key] = []
-    at = max(whole, key=lambda each: (whole[each], each), default=None)
-    while at is not None:
-        chain.append(at)
-        at = through[at]
+    current = max(total_seconds, key=lambda node: (total_seconds[node], node), default=None)
+    while current is not None:
+        chain.append(current)
+        current = predecessors[current]
     return chain[::-1]
 
 
-def _name(key: Key, everything: Iterable[Key]) -> str:
+def _display_name(key: Key, nodes: Iterable[Key]) -> str:
     """Return the name of a node, with the namespace only if the name is ambiguous."""
-    same = [each for each in everything if each[1] == key[1]]
-    return key[1] if len(same) == 1 else "/".join(key)
+    same_name = [node for node in nodes if node[1] == key[1]]
+    return key[1] if len(same_name) == 1 else "/".join(key)

@@ -19,15 +19,15 @@ if TYPE_CHECKING:
     from clusterspec.repository.repository import Repository
 
 FIRST, SECOND = "clusterspec-first", "clusterspec-second"
-_SETTINGS = {
+_GIT_CONFIG = {
     "user.name": "clusterspec",
     "user.email": "clusterspec@example.invalid",
     "commit.gpgsign": "false",
 }
 _MESSAGE = "test: try the hooks"
-_SHOWN = 600
+_MAX_OUTPUT_CHARS = 600
 """Maximum number of characters of hook output to report."""
-_FOLDER = """\
+_KUSTOMIZATION_YAML = """\
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -57,14 +57,17 @@ class Commit:
 
 def model(repository: Repository) -> FluxKustomization | None:
     """Return a Kustomization to use as a template for new ones: Flux applies it, and it has no children."""
-    above = {each.object.renderer for each in repository.kustomizations}
-    found = (
-        each
-        for each in repository.kustomizations
-        if each.rooted and each.path and each.object.source and "/".join(each.key) not in above
-        if each.object.source.body.get("kind") == "Kustomization"
+    parents = {kustomization.object.renderer for kustomization in repository.kustomizations}
+    candidates = (
+        kustomization
+        for kustomization in repository.kustomizations
+        if kustomization.rooted
+        and kustomization.path
+        and kustomization.object.source
+        and "/".join(kustomization.key) not in parents
+        if kustomization.object.source.body.get("kind") == "Kustomization"
     )
-    return min(found, key=lambda each: (each.path or "").count("/"), default=None)
+    return min(candidates, key=lambda kustomization: (kustomization.path or "").count("/"), default=None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +87,7 @@ class Copy:
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(repository.root / name, self.folder / name, follow_symlinks=False)
         self._git("init", "--quiet")
-        for name, value in _SETTINGS.items():
+        for name, value in _GIT_CONFIG.items():
             self._git("config", name, value)
         self._git("add", "--all", "--force")
         # Disable all hooks for the initial commit, including the user's global hooks.
@@ -97,7 +100,7 @@ class Copy:
         files = {file: "\n".join([(self.folder / file).read_text(encoding="utf-8").rstrip(), ""])}
         for name in (FIRST, SECOND):
             files[file] += f"---\n{self._kustomization(name)}"
-            files[f"{self._path(name)}/kustomization.yaml"] = _FOLDER
+            files[f"{self._path(name)}/kustomization.yaml"] = _KUSTOMIZATION_YAML
             files[f"{self._path(name)}/settings.yaml"] = _CONFIG_MAP.format(name=name)
         return self._commit(files)
 
@@ -110,32 +113,37 @@ class Copy:
         return posixpath.join(posixpath.dirname(self.beside.path or ""), name)
 
     def _kustomization(self, name: str) -> str:
-        like = self.beside.object
+        template = self.beside.object
         spec = {
             "interval": "10m",
             "timeout": "5m",
             "path": f"./{self._path(name)}",
             "prune": True,
             "wait": True,
-            "sourceRef": dict(like.get("spec", "sourceRef", default={})),
+            "sourceRef": dict(template.get("spec", "sourceRef", default={})),
         }
-        metadata = {"name": name, "namespace": like.namespace}
-        document = {"apiVersion": like.api_version, "kind": like.kind, "metadata": metadata, "spec": spec}
+        metadata = {"name": name, "namespace": template.namespace}
+        document = {
+            "apiVersion": template.api_version,
+            "kind": template.kind,
+            "metadata": metadata,
+            "spec": spec,
+        }
         return yaml.safe_dump(document, sort_keys=False)
 
     def _commit(self, files: Mapping[str, str]) -> Commit:
         for name, text in files.items():
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             (self.folder / name).write_text(text, encoding="utf-8")
-        done = self._attempt()
+        commit = self._try_commit()
         # A formatter refuses a commit after it has corrected the files.
-        return self._attempt() if not done.accepted and self._git("diff", "--name-only") else done
+        return self._try_commit() if not commit.accepted and self._git("diff", "--name-only") else commit
 
-    def _attempt(self) -> Commit:
+    def _try_commit(self) -> Commit:
         self._git("add", "--all")
-        done = self.operator.run(["git", "commit", "--quiet", f"--message={_MESSAGE}"], self.folder)
-        said, _ = truncated(done.stdout + done.stderr, _SHOWN)
-        return Commit(done.returncode == 0, " ".join(said.split()))
+        process = self.operator.run(["git", "commit", "--quiet", f"--message={_MESSAGE}"], self.folder)
+        output, _ = truncated(process.stdout + process.stderr, _MAX_OUTPUT_CHARS)
+        return Commit(process.returncode == 0, " ".join(output.split()))
 
-    def _git(self, *words: str) -> str:
-        return self.operator.require(["git", *words], self.folder)
+    def _git(self, *args: str) -> str:
+        return self.operator.require(["git", *args], self.folder)

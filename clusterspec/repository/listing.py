@@ -17,13 +17,13 @@ from clusterspec.text import listed
 WAIVERS = "waivers"
 WARNING = "warning"
 """The level of a violation whose rule only warns."""
-_WANTED: Mapping[type, str] = {
+_EXPECTED_BY_TYPE: Mapping[type, str] = {
     Unread: "a readable file",
     Unsure: "a value that the files contain",
     WaiverProblem: "a waiver that is needed and has not expired",
 }
-_SHOWN = 3
-_CAUSES_OF_A_HABIT = 5
+_MAX_EXAMPLES = 3
+_HABIT_THRESHOLD = 5
 """From this many cases, a practice counts as deliberate and is listed once, so it hides no other finding."""
 
 Each = Violation | Unsure | Unread | WaiverProblem
@@ -31,88 +31,109 @@ Each = Violation | Unsure | Unread | WaiverProblem
 
 def everything(checked: Audit, *, together: bool = True) -> list[model.Violation]:
     """All findings by file and line, the waived ones too."""
-    found = [each for one in checked.judgements.values() for each in of_rule(one, together=together)]
-    found += (*of_unread(checked, together=together), *of_waivers(checked))
-    return sorted(found, key=lambda each: (each.file, each.line, each.rule, each.object, each.found))
+    findings = [
+        finding
+        for rule_result in checked.judgements.values()
+        for finding in of_rule(rule_result, together=together)
+    ]
+    findings += (*of_unread(checked, together=together), *of_waivers(checked))
+    return sorted(
+        findings,
+        key=lambda finding: (finding.file, finding.line, finding.rule, finding.object, finding.found),
+    )
 
 
 def of_rule(judgement: Judgement, *, together: bool = True) -> Iterator[model.Violation]:
     """Yield a rule's violations and the objects that it could not check."""
     slug = judgement.rule.slug
-    for each in _listed(slug, (*judgement.findings, *judgement.unsure), together=together):
-        yield replace(each, level=WARNING) if judgement.warns else each
-    yield from (record(slug, each, waiver.reason) for each, waiver in judgement.waived)
+    for finding in _group_by_cause(slug, (*judgement.findings, *judgement.unsure), together=together):
+        yield replace(finding, level=WARNING) if judgement.warns else finding
+    yield from (record(slug, finding, waiver.reason) for finding, waiver in judgement.waived)
 
 
 def of_unread(checked: Audit, *, together: bool = True) -> Iterator[model.Violation]:
     """The files that were not read."""
-    explained = {finding.unread for judged in checked.judgements.values() for finding in judged.findings}
-    unread = (each for each in checked.unread if each not in explained)
-    yield from _listed(waivers.UNREAD, unread, together=together)
-    yield from (record(waivers.UNREAD, each, waiver.reason) for each, waiver in checked.waived)
+    explained = {
+        finding.unread for rule_result in checked.judgements.values() for finding in rule_result.findings
+    }
+    unread = (finding for finding in checked.unread if finding not in explained)
+    yield from _group_by_cause(waivers.UNREAD, unread, together=together)
+    yield from (record(waivers.UNREAD, finding, waiver.reason) for finding, waiver in checked.waived)
 
 
 def of_waivers(checked: Audit) -> Iterator[model.Violation]:
     """The waivers to correct."""
-    return (record(WAIVERS, each) for each in checked.problems)
+    return (record(WAIVERS, finding) for finding in checked.problems)
 
 
 def outside(checked: Audit) -> list[model.Violation]:
     """Return the out-of-scope references, sorted by file and line. They affect no verdict."""
-    found = (record(slug, unsure) for slug, judged in checked.judgements.items() for unsure in judged.outside)
-    return sorted(found, key=lambda finding: (finding.file, finding.line))
+    findings = (
+        record(slug, unsure)
+        for slug, rule_result in checked.judgements.items()
+        for unsure in rule_result.outside
+    )
+    return sorted(findings, key=lambda finding: (finding.file, finding.line))
 
 
 def unjudged(checked: Audit) -> dict[str, str]:
     """Why a rule could not be checked in full, by its name."""
-    found: dict[str, str] = {}
-    for slug, one in checked.judgements.items():
-        files = list(dict.fromkeys(paths.shown(each.place.file) for each in (*one.unread, *one.unsure)))
+    reasons: dict[str, str] = {}
+    for slug, rule_result in checked.judgements.items():
+        files = list(
+            dict.fromkeys(
+                paths.shown(finding.place.file) for finding in (*rule_result.unread, *rule_result.unsure)
+            )
+        )
         if files:
-            found[slug] = f"{slug} could not be checked in full, because of {listed(files)}"
-    return found
+            reasons[slug] = f"{slug} could not be checked in full, because of {listed(files)}"
+    return reasons
 
 
-def _listed(
-    rule: str, every: Iterable[Violation | Unsure | Unread], *, together: bool
+def _group_by_cause(
+    rule: str, findings: Iterable[Violation | Unsure | Unread], *, together: bool
 ) -> Iterator[model.Violation]:
     causes: dict[Hashable, list[Each]] = {}
-    for each in every:
-        said = each.found if isinstance(each, Violation) else each.why
-        causes.setdefault((type(each), each.cause or (each.place, said)) if together else each, []).append(
-            each
-        )
-    for first, *others in _with_habits_as_one(list(causes.values())) if together else causes.values():
-        one = record(rule, first)
+    for finding in findings:
+        message = finding.found if isinstance(finding, Violation) else finding.why
+        causes.setdefault(
+            (type(finding), finding.cause or (finding.place, message)) if together else finding, []
+        ).append(finding)
+    for first, *others in _merge_habits(list(causes.values())) if together else causes.values():
+        entry = record(rule, first)
         if others:
-            names = [each.object if each.place == first.place else str(each.place) for each in others]
-            some = ", ".join(list(dict.fromkeys(names))[:_SHOWN]) + ", …" * (len(set(names)) > _SHOWN)
-            one = replace(one, found=f"{one.found} (and {len(others)} more: {some})")
-        yield one
+            names = [
+                finding.object if finding.place == first.place else str(finding.place) for finding in others
+            ]
+            examples = ", ".join(list(dict.fromkeys(names))[:_MAX_EXAMPLES]) + ", …" * (
+                len(set(names)) > _MAX_EXAMPLES
+            )
+            entry = replace(entry, found=f"{entry.found} (and {len(others)} more: {examples})")
+        yield entry
 
 
-def _with_habits_as_one(causes: list[list[Each]]) -> Iterator[list[Each]]:
+def _merge_habits(causes: list[list[Each]]) -> Iterator[list[Each]]:
     habits: dict[str, list[list[Each]]] = {}
     for cause in causes:
         habits.setdefault(cause[0].habit if isinstance(cause[0], Violation) else "", []).append(cause)
-    for habit, of_habit in habits.items():
-        if habit and len(of_habit) >= _CAUSES_OF_A_HABIT:
-            yield [finding for cause in of_habit for finding in cause]
+    for habit, habit_causes in habits.items():
+        if habit and len(habit_causes) >= _HABIT_THRESHOLD:
+            yield [finding for cause in habit_causes for finding in cause]
         else:
-            yield from of_habit
+            yield from habit_causes
 
 
-def record(rule: str, each: Each, waived: str = "") -> model.Violation:
+def record(rule: str, finding: Each, waived: str = "") -> model.Violation:
     """Convert one finding to the report model."""
-    violation = each if isinstance(each, Violation) else None
+    violation = finding if isinstance(finding, Violation) else None
     return model.Violation(
         rule=rule,
-        file=paths.shown(each.place.file),
-        line=each.place.line,
-        object=paths.shown(each.object),
-        found=paths.shown(each.found if isinstance(each, Violation) else each.why),
-        would_satisfy=paths.shown(violation.would_satisfy) if violation else _WANTED[type(each)],
-        level="violation" if isinstance(each, Violation | WaiverProblem) else "unknown",
+        file=paths.shown(finding.place.file),
+        line=finding.place.line,
+        object=paths.shown(finding.object),
+        found=paths.shown(finding.found if isinstance(finding, Violation) else finding.why),
+        would_satisfy=paths.shown(violation.would_satisfy) if violation else _EXPECTED_BY_TYPE[type(finding)],
+        level="violation" if isinstance(finding, Violation | WaiverProblem) else "unknown",
         waived=waived,
         aspect=violation.aspect if violation else "",
     )

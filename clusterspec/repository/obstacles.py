@@ -37,15 +37,19 @@ def of(root: Path) -> list[str]:
 
     try:
         terms = checking.terms(root, root / waivers.NAME, None, RULES)
-    except stored.BadFile as wrong:
-        return [f"not checked: {wrong}"]
-    terms = replace(terms, rules=tuple(each for each in terms.rules if each.slug in RULES))
-    checked = terms.judge(terms.read())
+    except stored.BadFile as error:
+        return [f"not checked: {error}"]
+    terms = replace(terms, rules=tuple(rule for rule in terms.rules if rule.slug in RULES))
+    audit = terms.judge(terms.read())
     # Flux ignores the health checks of a Kustomization that waits for all its objects.
-    ignored = {(_HEALTH_CHECKS, str(each)) for each in checked.repository.kustomizations if each.wait}
+    ignored = {
+        (_HEALTH_CHECKS, str(kustomization))
+        for kustomization in audit.repository.kustomizations
+        if kustomization.wait
+    }
     return [
-        f"{each.place}: {each.object}: {each.found} ({slug})"
+        f"{violation.place}: {violation.object}: {violation.found} ({slug})"
         for slug in RULES
-        for each in checked.judgements[slug].findings
-        if (slug, each.object) not in ignored
+        for violation in audit.judgements[slug].findings
+        if (slug, violation.object) not in ignored
     ]

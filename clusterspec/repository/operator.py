@@ -21,11 +21,11 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Completed, Vantage
 
 SETTINGS = ".tflint.hcl"
-_SECONDS = 600.0
-_LAST = 600
+_TIMEOUT_SECONDS = 600.0
+_OUTPUT_TAIL_CHARS = 600
 """Characters of a failed command's output."""
 _IN_FOLDER = ("sh", "-c", 'cd "$0" && exec "$@"')
-_MAKING = {"create", "read", "replace"}
+_CREATING_ACTIONS = {"create", "read", "replace"}
 """Actions in a plan; a data source that is listed there is read by the apply."""
 _SAMPLE = """\
 terraform {
@@ -63,19 +63,19 @@ class Operator:
     def run(self, command: Sequence[str], folder: Path | None = None) -> Completed:
         """Run a command in the checkout's environment; folder: where, if not in the checkout."""
         root = self.repository.path.absolute()
-        entered = (*_IN_FOLDER, str(root), *self.repository.environment, *_IN_FOLDER, str(folder or root))
+        wrapper = (*_IN_FOLDER, str(root), *self.repository.environment, *_IN_FOLDER, str(folder or root))
         try:
-            done = self.workstation.run([*entered, *command], timeout=_SECONDS)
+            process = self.workstation.run([*wrapper, *command], timeout=_TIMEOUT_SECONDS)
         except CannotObserve as error:  # its text has every word of the command
-            raise CannotObserve(self._shown(command), error.vantage, error.because) from None
-        return replace(done, argv=())
+            raise CannotObserve(self._format_command(command), error.vantage, error.because) from None
+        return replace(process, argv=())
 
     def require(self, command: Sequence[str], folder: Path | None = None) -> str:
         """Return the output of a command that must succeed."""
-        done = self.run(command, folder)
-        if done.returncode:
-            raise self._failed(command, done, done.stderr)
-        return done.stdout
+        process = self.run(command, folder)
+        if process.returncode:
+            raise self._build_error(command, process, process.stderr)
+        return process.stdout
 
     def keys(self) -> int:
         """Return the number of lines in the list of the tailnet's keys."""
@@ -84,7 +84,7 @@ class Operator:
     def plan(self) -> dict[str, tuple[str, ...]]:
         """Run a plan. Return the type and name of each resource that would be created or read, by address."""
         # An environment variable reaches Terraform even through a wrapper script.
-        done = self.run(
+        process = self.run(
             [
                 "sh",
                 "-c",
@@ -93,15 +93,21 @@ class Operator:
                 *self.repository.plan,
             ]
         )
-        events = [event for line in done.stdout.splitlines() if (event := parsed(line.encode()))]
-        if done.returncode or not any(event.get("type") == "change_summary" for event in events):
+        events = [event for line in process.stdout.splitlines() if (event := parsed(line.encode()))]
+        if process.returncode or not any(event.get("type") == "change_summary" for event in events):
             errors = "; ".join(
                 str(event.get("@message")) for event in events if event.get("@level") == "error"
             )
-            raise self._failed(self.repository.plan, done, errors or done.stderr or "it printed no plan")
+            raise self._build_error(
+                self.repository.plan, process, errors or process.stderr or "it printed no plan"
+            )
         changes = (part(event, "change") for event in events if event.get("type") == "planned_change")
-        made = (part(change, "resource") for change in changes if change.get("action") in _MAKING)
-        return {each["addr"]: (each["resource_type"], each["resource_name"]) for each in made}
+        resources = (
+            part(change, "resource") for change in changes if change.get("action") in _CREATING_ACTIONS
+        )
+        return {
+            resource["addr"]: (resource["resource_type"], resource["resource_name"]) for resource in resources
+        }
 
     def issues(self) -> list[Issue]:
         """Run TFLint in each Terraform folder. `--recursive` would start it in every folder of the checkout."""
@@ -116,21 +122,23 @@ class Operator:
 
     def _lint(self, option: str) -> list[Issue]:
         settings = self.repository.path.absolute() / SETTINGS
-        given = [f"--config={settings}"] if settings.is_file() else []
-        done = self.run([*self.repository.tflint, *given, "--format=json", option])
-        answer = parsed(done.stdout.encode()) or {}
-        if "issues" not in answer or parts(answer, "errors"):
-            errors = "; ".join(str(each.get("message")) for each in parts(answer, "errors"))
-            raise self._failed(self.repository.tflint, done, errors or done.stderr)
-        return sorted(map(_issue, parts(answer, "issues")))
+        config_args = [f"--config={settings}"] if settings.is_file() else []
+        process = self.run([*self.repository.tflint, *config_args, "--format=json", option])
+        report = parsed(process.stdout.encode()) or {}
+        if "issues" not in report or parts(report, "errors"):
+            errors = "; ".join(str(error.get("message")) for error in parts(report, "errors"))
+            raise self._build_error(self.repository.tflint, process, errors or process.stderr)
+        return sorted(map(_parse_issue, parts(report, "issues")))
 
-    def _failed(self, command: Sequence[str], done: Completed, said: str) -> CannotObserve:
-        why = f"it exited with status {done.returncode}: {said.strip()[-_LAST:]}"
-        return CannotObserve(self._shown(command), self.workstation.name, why)
+    def _build_error(self, command: Sequence[str], process: Completed, output: str) -> CannotObserve:
+        reason = f"it exited with status {process.returncode}: {output.strip()[-_OUTPUT_TAIL_CHARS:]}"
+        return CannotObserve(self._format_command(command), self.workstation.name, reason)
 
-    def _shown(self, command: Sequence[str]) -> str:
+    def _format_command(self, command: Sequence[str]) -> str:
         return f"`{commands.shown(command, self.repository.path)}`"
 
 
-def _issue(found: JsonObject) -> Issue:
-    return Issue(part(found, "range").get("filename", ""), part(found, "rule")["name"], found["message"])
+def _parse_issue(raw_issue: JsonObject) -> Issue:
+    return Issue(
+        part(raw_issue, "range").get("filename", ""), part(raw_issue, "rule")["name"], raw_issue["message"]
+    )

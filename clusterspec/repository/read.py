@@ -32,74 +32,93 @@ def read(
     lists the files if the folder is not a checkout and they are already known.
     """
     began = time.perf_counter()
-    found = files.discover(root, names)
-    documents, unparsed = manifests.read(found)
-    terraform = hcl.read(found)
-    scripts = shell.read(found, terraform.blocks)
-    texts, unopened = markdown.opened(found) if "markdown" in kinds else ((), ())
+    repo_files = files.discover(root, names)
+    documents, unparsed = manifests.read(repo_files)
+    terraform = hcl.read(repo_files)
+    scripts = shell.read(repo_files, terraform.blocks)
+    texts, unopened = markdown.opened(repo_files) if "markdown" in kinds else ((), ())
     parsed = time.perf_counter()
-    objects = tuple(each for each in written(documents) if each.group != "kustomize.config.k8s.io")
+    objects = tuple(obj for obj in written(documents) if obj.group != "kustomize.config.k8s.io")
     known_scopes = scopes(objects)
     objects = tuple(map(known_scopes.without_wrong, objects))
-    known = Index(found, documents, unparsed)
-    sources = Sources(objects, found.folders)
-    own = charts.charts(documents)
-    with Renderer(found, known, temporary) as renderer:
-        rendering = Rendering(renderer, known, objects, known_scopes)
-        building = Clusters(rendering, objects, sources)
+    index = Index(repo_files, documents, unparsed)
+    sources = Sources(objects, repo_files.folders)
+    local_charts = charts.charts(documents)
+    with Renderer(repo_files, index, temporary) as renderer:
+        rendering = Rendering(renderer, index, objects, known_scopes)
+        cluster_builder = Clusters(rendering, objects, sources)
         clusters = tuple(
-            map(building.cluster, roots.located(objects, documents, terraform.blocks, known, sources))
+            map(cluster_builder.cluster, roots.located(objects, documents, terraform.blocks, index, sources))
         )
-        helm = Charts(rendering, {each.folder: each for each in own})
-        of_flux = [one for cluster in clusters for one in cluster.objects]
+        helm = Charts(rendering, {chart.folder: chart for chart in local_charts})
+        flux_objects = [obj for cluster in clusters for obj in cluster.objects]
         releases = [
-            each for cluster in clusters for each in charts.releases(cluster.objects, own, known.by_file)
+            release
+            for cluster in clusters
+            for release in charts.releases(cluster.objects, local_charts, index.by_file)
         ]
         releases = list(helm.rendered(releases))
-        rendering.unread += _missing_charts(releases, sources)
+        rendering.unread += _find_missing_charts(releases, sources)
         others = Others(rendering, helm, objects, sources.own)
-        others.read(of_flux, tell=not clusters)
-        unused = [one for one in others.unused if not NOT_APPLIED.search(one.file)]
+        others.read(flux_objects, tell=not clusters)
+        unused = [obj for obj in others.unused if not NOT_APPLIED.search(obj.file)]
         releases += (
             *others.releases,
-            *helm.rendered(list(charts.releases(others.applied, own, known.by_file))),
+            *helm.rendered(list(charts.releases(others.applied, local_charts, index.by_file))),
         )
-        spare = [*others.unused_releases, *helm.rendered(list(charts.releases(unused, own, known.by_file)))]
-    deployed = [*of_flux, *others.applied]
-    if not of_flux:
+        unused_releases = [
+            *others.unused_releases,
+            *helm.rendered(list(charts.releases(unused, local_charts, index.by_file))),
+        ]
+    deployed = [*flux_objects, *others.applied]
+    if not flux_objects:
         # Without Flux there is no way to tell which manifests are applied, so assume that all are.
-        deployed, releases, unused, spare = [*deployed, *unused], [*releases, *spare], [], []
+        deployed, releases, unused, unused_releases = (
+            [*deployed, *unused],
+            [*releases, *unused_releases],
+            [],
+            [],
+        )
     repository = Repository(
         root=root,
-        files=found,
-        documents=tuple(each for each in documents if get(each.body, "kind") != "CustomResourceDefinition"),
+        files=repo_files,
+        documents=tuple(
+            document for document in documents if get(document.body, "kind") != "CustomResourceDefinition"
+        ),
         written=objects,
         renders=tuple(rendering.renders),
         clusters=clusters,
         objects=tuple(deployed),
-        kustomizations=tuple(_kustomizations(clusters, objects)),
-        releases=tuple(_with_dependencies(releases, known)),
+        kustomizations=tuple(_list_kustomizations(clusters, objects)),
+        releases=tuple(_with_dependencies(releases, index)),
         blocks=terraform.blocks,
         scripts=scripts.scripts,
         texts=texts,
         unused=tuple(unused),
-        unused_releases=tuple(_with_dependencies(spare, known)),
+        unused_releases=tuple(_with_dependencies(unused_releases, index)),
         foreign=tuple(others.foreign),
         addresses=frozenset(sources.own),
         synced=tuple(others.synced),
-        supplies=tuple(building.supplies),
+        supplies=tuple(cluster_builder.supplies),
     )
     # A file that only becomes the value of a ConfigMap need not be YAML.
     unread = [
-        each for each in unparsed if rendering.used.get(each.place.file) != DATA or _may_be_values(each)
+        unreadable
+        for unreadable in unparsed
+        if rendering.used.get(unreadable.place.file) != DATA or _may_be_values(unreadable)
     ]
-    unread += (*found.refused.values(), *rendering.unread, *terraform.unread, *scripts.unread, *unopened)
+    unread += (*repo_files.refused.values(), *rendering.unread, *terraform.unread, *scripts.unread, *unopened)
     unread += shapes.wrong(repository.manifests)
     if not (unread or objects or repository.manifests or repository.releases or terraform.blocks):
-        why = "there is nothing to judge: no manifest, no chart and no file of Terraform"
-        unread.append(Unread(Place("."), "yaml", why))
-    of_clusters = {"/".join(one.key) for cluster in clusters for one in cluster.kustomizations}
-    unread = [each if each.renderer in of_clusters else replace(each, renderer="") for each in unread]
+        reason = "there is nothing to judge: no manifest, no chart and no file of Terraform"
+        unread.append(Unread(Place("."), "yaml", reason))
+    applied_names = {
+        "/".join(kustomization.key) for cluster in clusters for kustomization in cluster.kustomizations
+    }
+    unread = [
+        unreadable if unreadable.renderer in applied_names else replace(unreadable, renderer="")
+        for unreadable in unread
+    ]
     repository = replace(repository, unread=tuple(sorted(set(unread))), _once={})
     repository.seconds.update(
         parse=parsed - began, render=time.perf_counter() - parsed, read=time.perf_counter() - began
@@ -111,28 +130,32 @@ def _may_be_values(unread: Unread) -> bool:
     return unread.text is None or "values" in unread.place.file.rpartition("/")[2]
 
 
-def _missing_charts(releases: Iterable[HelmRelease], sources: Sources) -> Iterator[Unread]:
-    for each in releases:
-        reference = each.object.get("spec", "chart", "spec", "sourceRef")
-        is_here = get(reference, "kind") == "GitRepository" and not sources.is_foreign(reference, each.object)
-        if is_here and each.local is None:
-            why = f"the chart {join('', each.chart)} of {each} is not in the repository"
-            yield Unread(each.place, "rendered", why, renderer=each.object.renderer)
+def _find_missing_charts(releases: Iterable[HelmRelease], sources: Sources) -> Iterator[Unread]:
+    for release in releases:
+        reference = release.object.get("spec", "chart", "spec", "sourceRef")
+        is_local = get(reference, "kind") == "GitRepository" and not sources.is_foreign(
+            reference, release.object
+        )
+        if is_local and release.local is None:
+            reason = f"the chart {join('', release.chart)} of {release} is not in the repository"
+            yield Unread(release.place, "rendered", reason, renderer=release.object.renderer)
 
 
-def _with_dependencies(releases: Iterable[HelmRelease], known: Index) -> Iterator[HelmRelease]:
-    for each in releases:
-        yield each
-        yield from charts.dependencies(each, known.by_file)
+def _with_dependencies(releases: Iterable[HelmRelease], index: Index) -> Iterator[HelmRelease]:
+    for release in releases:
+        yield release
+        yield from charts.dependencies(release, index.by_file)
 
 
-def _kustomizations(clusters: Iterable[Cluster], objects: Iterable[Object]) -> Iterator[FluxKustomization]:
+def _list_kustomizations(
+    clusters: Iterable[Cluster], objects: Iterable[Object]
+) -> Iterator[FluxKustomization]:
     """Yield the Kustomizations that a cluster applies, then the ones that no cluster applies."""
     rooted: set[Place] = set()
     for cluster in clusters:
         yield from cluster.kustomizations
-        every = (cluster.root.object, *filter(flux.is_kustomization, cluster.objects))
-        rooted.update(one.at() for one in every)
-    for one in filter(flux.is_kustomization, objects):
-        if one.at() not in rooted:
-            yield flux.kustomization(one, path_of(one), rooted=False)
+        applied = (cluster.root.object, *filter(flux.is_kustomization, cluster.objects))
+        rooted.update(obj.at() for obj in applied)
+    for obj in filter(flux.is_kustomization, objects):
+        if obj.at() not in rooted:
+            yield flux.kustomization(obj, path_of(obj), rooted=False)

@@ -30,24 +30,24 @@ def judge(terms: Terms, repository: Repository, before: Repository) -> Audit:
 
     Both are checked with the current rules, so a rule that the change enables reports no old findings.
     """
-    old = replace(terms, waivers=Waivers()).judge(before)
-    known = Counter(baseline.identity(waivers.UNREAD, unread) for unread in old.unread)
-    for slug, judged in old.judgements.items():
-        results = (*judged.findings, *judged.unsure, *judged.outside)
-        known.update(baseline.identity(slug, found) for found in results if not judged.why)
-    terms = replace(terms, rules=(*terms.rules, *RULES), waivers=replace(terms.waivers, earlier=known))
-    checked = terms.judge(replace(repository, earlier=before, _once={}))
+    old_audit = replace(terms, waivers=Waivers()).judge(before)
+    old_findings = Counter(baseline.identity(waivers.UNREAD, unread) for unread in old_audit.unread)
+    for slug, rule_result in old_audit.judgements.items():
+        results = (*rule_result.findings, *rule_result.unsure, *rule_result.outside)
+        old_findings.update(baseline.identity(slug, finding) for finding in results if not rule_result.why)
+    terms = replace(terms, rules=(*terms.rules, *RULES), waivers=replace(terms.waivers, earlier=old_findings))
+    new_audit = terms.judge(replace(repository, earlier=before, _once={}))
     # A waiver that has expired in the meantime is not caused by the change.
     stale = (
         {problem.object for problem in terms.judge(before).problems}
-        if _same_waivers(repository, before, terms)
+        if _has_same_waivers(repository, before, terms)
         else ()
     )
     return replace(
-        checked, problems=tuple(problem for problem in checked.problems if problem.object not in stale)
+        new_audit, problems=tuple(problem for problem in new_audit.problems if problem.object not in stale)
     )
 
 
-def _same_waivers(repository: Repository, before: Repository, terms: Terms) -> bool:
+def _has_same_waivers(repository: Repository, before: Repository, terms: Terms) -> bool:
     files = {waiver.place.file for waiver in terms.waivers.waivers}
     return bool(files) and all(before.files.glance(file) == repository.files.glance(file) for file in files)

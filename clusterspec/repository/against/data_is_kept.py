@@ -11,7 +11,7 @@ from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import Object, get, walk
 
-_STORES = frozenset(
+_DATA_KINDS = frozenset(
     """
     /Namespace /PersistentVolumeClaim acid.zalan.do/postgresql ceph.rook.io/CephBlockPool ceph.rook.io/CephCluster
     ceph.rook.io/CephFilesystem ceph.rook.io/CephObjectStore k8s.mariadb.com/Database k8s.mariadb.com/MariaDB
@@ -20,14 +20,14 @@ _STORES = frozenset(
     """.split()  # noqa: SIM905
 )
 """Objects that hold data, as group/kind. Other databases are recognised by their volume requests."""
-_ASKS_FOR_VOLUMES = frozenset(
+_VOLUME_REQUEST_FIELDS = frozenset(
     "dataVolumeClaimSpec dataVolumeTemplates datadirVolumeClaimTemplate persistentVolumeClaimSpec "  # noqa: SIM905
     "volumeClaimTemplate volumeClaimTemplates volumeSpec".split()
 )
-_LEAVE_THEIR_CLAIMS = frozenset({"monitoring.coreos.com"})
-_MAKE_PLAIN_CLAIMS = frozenset({"app-template", "grafana"})
+_GROUPS_KEEPING_PVCS = frozenset({"monitoring.coreos.com"})
+_CHARTS_DELETING_PVCS = frozenset({"app-template", "grafana"})
 """Charts whose PVCs are deleted with the release. Other charts may use a StatefulSet, which keeps PVCs."""
-_KEEPERS = {
+_PROTECTION_BY_OWNER_KIND = {
     "Application": "the annotation argocd.argoproj.io/sync-options: Prune=false,Delete=false",
     "ApplicationSet": "preserveResourcesOnDeletion: true in the ApplicationSet",
     "HelmRelease": "the annotation helm.sh/resource-policy: keep",
@@ -38,65 +38,69 @@ _KEEPERS = {
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report objects with data that are pruned, deleted with their owner, or moved to another owner."""
     before, after = owners.compared(repo)
-    kinds_with_data = {key[:3] for key, (held, *_) in before.held.items() if _holds_data(held.object)}
+    kinds_with_data = {key[:3] for key, (owned, *_) in before.held.items() if _holds_data(owned.object)}
     for entries in before.held.values():
-        for held in entries:
-            one = held.object
-            defined = (held.key.cluster, str(one.get("spec", "group")), str(one.get("spec", "names", "kind")))
+        for owned in entries:
+            obj = owned.object
+            defined = (
+                owned.key.cluster,
+                str(obj.get("spec", "group")),
+                str(obj.get("spec", "names", "kind")),
+            )
             if not (
-                _holds_data(one) or (one.kind == "CustomResourceDefinition" and defined in kinds_with_data)
+                _holds_data(obj) or (obj.kind == "CustomResourceDefinition" and defined in kinds_with_data)
             ):
                 continue
             # A second owner that manages the object before and after the change keeps claiming it.
-            if (before.owners(held.key) & after.owners(held.key)) - {held.owner}:
+            if (before.owners(owned.key) & after.owners(owned.key)) - {owned.owner}:
                 continue
-            if deletion := pruning.deletion(held, before, after):
-                yield _said(held, deletion, after)
+            if deletion := pruning.deletion(owned, before, after):
+                yield _build_finding(owned, deletion, after)
 
 
-def _holds_data(one: Object) -> bool:
-    if f"{one.group}/{one.kind}" in _STORES or one.kind == CLAIM_OF_VALUES:
+def _holds_data(obj: Object) -> bool:
+    if f"{obj.group}/{obj.kind}" in _DATA_KINDS or obj.kind == CLAIM_OF_VALUES:
         return True
-    if one.kind == "PersistentVolume":
-        return one.get("spec", "persistentVolumeReclaimPolicy") == "Delete"
-    if one.kind == "StatefulSet":
-        return one.get("spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted") == "Delete"
+    if obj.kind == "PersistentVolume":
+        return obj.get("spec", "persistentVolumeReclaimPolicy") == "Delete"
+    if obj.kind == "StatefulSet":
+        return obj.get("spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted") == "Delete"
     if (
-        "." not in one.group
-        or one.group in _LEAVE_THEIR_CLAIMS
-        or one.group.endswith(("fluxcd.io", "argoproj.io", ".k8s.io"))
+        "." not in obj.group
+        or obj.group in _GROUPS_KEEPING_PVCS
+        or obj.group.endswith(("fluxcd.io", "argoproj.io", ".k8s.io"))
     ):
         return False
     return any(
-        path[-1] in _ASKS_FOR_VOLUMES or (path[-1] in ("storage", "persistence") and get(value, "size"))
-        for path, value in walk(one.get("spec"))
+        path[-1] in _VOLUME_REQUEST_FIELDS or (path[-1] in ("storage", "persistence") and get(value, "size"))
+        for path, value in walk(obj.get("spec"))
         if path
     )
 
 
-def _said(held: Held, deletion: Deletion, after: Ownership) -> Violation | Unsure:
+def _build_finding(owned: Held, deletion: Deletion, after: Ownership) -> Violation | Unsure:
     dropped, owner = deletion.dropped, deletion.dropped.owner
-    what = "it" if dropped is held else f"{dropped.key}, which takes it along"
-    heir = deletion.heir or min(filter(None, after.owners(held.key) - {held.owner}), default=None)
+    deleted = "it" if dropped is owned else f"{dropped.key}, which takes it along"
+    new_owner = deletion.heir or min(filter(None, after.owners(owned.key) - {owned.owner}), default=None)
     if deletion.heir:
-        found = f"{owner} hands {what.partition(',')[0]} to {heir}, and may delete it before that one has it"
-    elif heir:
-        found = f"it moves to {heir}, but {owner} deletes {what}"
+        message = f"{owner} hands {deleted.partition(',')[0]} to {new_owner}, and may delete it before that one has it"
+    elif new_owner:
+        message = f"it moves to {new_owner}, but {owner} deletes {deleted}"
     else:
-        found = f"{owner} deletes {what}"
-    if held.key.kind in ("CustomResourceDefinition", "Namespace"):
-        found += ", with all its objects"
+        message = f"{owner} deletes {deleted}"
+    if owned.key.kind in ("CustomResourceDefinition", "Namespace"):
+        message += ", with all its objects"
     place, cause = dropped.object.at("metadata", "name"), f"{dropped.key.cluster} {dropped.key}"
-    if held.key.kind == CLAIM_OF_VALUES and held.object.get("chart") not in _MAKE_PLAIN_CLAIMS:
+    if owned.key.kind == CLAIM_OF_VALUES and owned.object.get("chart") not in _CHARTS_DELETING_PVCS:
         return Unsure(
             place,
-            str(held.key),
-            f"whether the chart {held.object.get('chart')} keeps its data: {found}",
+            str(owned.key),
+            f"whether the chart {owned.object.get('chart')} keeps its data: {message}",
             cause,
         )
-    keeper = _KEEPERS.get(held.owner.kind if held.owner else "", "")
-    wanted = f"{keeper} on it, applied by an earlier commit; or a waiver, if its data may be deleted"
-    return Violation(place, str(held.key), found, wanted, cause=cause)
+    protection = _PROTECTION_BY_OWNER_KIND.get(owned.owner.kind if owned.owner else "", "")
+    remedy = f"{protection} on it, applied by an earlier commit; or a waiver, if its data may be deleted"
+    return Violation(place, str(owned.key), message, remedy, cause=cause)
 
 
 DECISION = Decision(slug="data-is-kept", check=check)

@@ -62,68 +62,72 @@ _IMMUTABLE: Mapping[str, Mapping[str, object]] = {
 }
 """The fields of each group and kind that the API server refuses to update, with their defaults."""
 _SIZE = ("spec", "resources", "requests", "storage")
-_SAYS_NOTHING = {("volumeMode", "Filesystem"), ("apiVersion", "v1"), ("kind", "PersistentVolumeClaim")}
+_IMPLICIT_FIELDS = {("volumeMode", "Filesystem"), ("apiVersion", "v1"), ("kind", "PersistentVolumeClaim")}
 _HOOKS = ("helm.sh/hook", "argocd.argoproj.io/hook")
 
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report updates that the API server rejects, unless the object is recreated and holds no data."""
     before, after = owners.compared(repo)
-    for key, (held, *others) in after.held.items():
+    for key, (owned, *others) in after.held.items():
         earlier = before.first(key)
         if earlier is None or others or len(before.held[key]) > 1 or _is_short_lived(earlier.object):
             continue
-        one = held.object
-        if not (fields := list(_changed(earlier.object, one))) or exemption(one.body, "update"):
+        obj = owned.object
+        if not (fields := list(_find_changed_fields(earlier.object, obj))) or exemption(obj.body, "update"):
             continue
-        found = f"{', '.join(fields)} cannot be changed"
-        if not _is_forced(held, after):
-            found += ": the API server refuses the update"
-        elif one.kind == "PersistentVolumeClaim":
-            found += ", and its owner uses force: it deletes the claim with its data"
+        message = f"{', '.join(fields)} cannot be changed"
+        if not _is_forced(owned, after):
+            message += ": the API server refuses the update"
+        elif obj.kind == "PersistentVolumeClaim":
+            message += ", and its owner uses force: it deletes the claim with its data"
         else:
             continue
-        wanted = f"the earlier value, or a {one.kind} with a new name"
-        yield Violation(one.at(*fields[0].split(".")), str(one), found, wanted)
+        remedy = f"the earlier value, or a {obj.kind} with a new name"
+        yield Violation(obj.at(*fields[0].split(".")), str(obj), message, remedy)
 
 
-def _changed(old: Object, new: Object) -> Iterator[str]:
+def _find_changed_fields(old: Object, new: Object) -> Iterator[str]:
     for field, default in _IMMUTABLE.get(f"{new.group}/{new.kind}", {}).items():
-        was, now = (one.get(*field.split("."), default=default) for one in (old, new))
-        if was is _ASSIGNED or now is _ASSIGNED:
+        old_value, new_value = (obj.get(*field.split("."), default=default) for obj in (old, new))
+        if old_value is _ASSIGNED or new_value is _ASSIGNED:
             # A Service that has got an address cannot become headless.
-            if now == "None" and old.get("spec", "type") != "ExternalName":
+            if new_value == "None" and old.get("spec", "type") != "ExternalName":
                 yield field
-        elif _meant(was) != _meant(now) and not _is_open(was, now):
+        elif _normalize_value(old_value) != _normalize_value(new_value) and not _is_indeterminate(
+            old_value, new_value
+        ):
             yield field
-    was, now = _bytes(old.get(*_SIZE)), _bytes(new.get(*_SIZE))
-    if new.kind == "PersistentVolumeClaim" and was and now and now < was:
+    old_value, new_value = _parse_quantity(old.get(*_SIZE)), _parse_quantity(new.get(*_SIZE))
+    if new.kind == "PersistentVolumeClaim" and old_value and new_value and new_value < old_value:
         yield ".".join(_SIZE)
     if old.get("immutable") is True and new.kind in ("ConfigMap", "Secret") and data(old) != data(new):
         yield "data"
 
 
-def _is_open(was: object, now: object) -> bool:
+def _is_indeterminate(old_value: object, new_value: object) -> bool:
     """Whether a variable or ciphertext makes it impossible to tell if two values differ."""
-    texts = str(was), str(now)
+    texts = str(old_value), str(new_value)
     return ENCRYPTED in "".join(texts) or texts[0].count("${") != texts[1].count("${")
 
 
-def _meant(value: Any) -> Any:
+def _normalize_value(value: Any) -> Any:
     """Drop the differences that the API server ignores: empty fields, defaults and quantity notation."""
     if isinstance(value, dict):
         fields = {
-            key: _bytes(inner) or inner if key in ("cpu", "memory", "storage") else _meant(inner)
+            key: _parse_quantity(inner) or inner
+            if key in ("cpu", "memory", "storage")
+            else _normalize_value(inner)
             for key, inner in value.items()
-            if (key, str(inner)) not in _SAYS_NOTHING
+            if (key, str(inner)) not in _IMPLICIT_FIELDS
         }
         return {key: inner for key, inner in fields.items() if inner is not None} or None
     if isinstance(value, list):
-        return list(map(_meant, value)) or None
+        return list(map(_normalize_value, value)) or None
     return None if value == "" else value
 
 
-def _bytes(quantity: object) -> Decimal | None:
+def _parse_quantity(quantity: object) -> Decimal | None:
     if quantity is None:
         return None
     from kubernetes.utils import parse_quantity  # noqa: PLC0415 - slow to import
@@ -134,24 +138,24 @@ def _bytes(quantity: object) -> Decimal | None:
         return None
 
 
-def _is_short_lived(one: Object) -> bool:
-    annotations = one.get("metadata", "annotations", default={})
-    has_ttl = one.get("spec", "ttlSecondsAfterFinished") is not None
-    return has_ttl or bool(one.get("metadata", "generateName")) or any(hook in annotations for hook in _HOOKS)
+def _is_short_lived(obj: Object) -> bool:
+    annotations = obj.get("metadata", "annotations", default={})
+    has_ttl = obj.get("spec", "ttlSecondsAfterFinished") is not None
+    return has_ttl or bool(obj.get("metadata", "generateName")) or any(hook in annotations for hook in _HOOKS)
 
 
-def _is_forced(held: Held, after: Ownership) -> bool:
+def _is_forced(owned: Held, after: Ownership) -> bool:
     """Whether the object's owner deletes and recreates it when an update is rejected."""
-    if (owner := after.first(held.owner)) is None:
+    if (owner := after.first(owned.owner)) is None:
         return False
     if flux.is_kustomization(owner.object):
         marks = (
-            held.object.get("metadata", part, f"{flux.GROUP}/force") for part in ("annotations", "labels")
+            owned.object.get("metadata", part, f"{flux.GROUP}/force") for part in ("annotations", "labels")
         )
         return get(owner.object.body, "spec", "force") is True or "enabled" in (
             str(mark).lower() for mark in marks
         )
-    return pruning.argo_options(owner.object, held.object).get("Force") == "true"
+    return pruning.argo_options(owner.object, owned.object).get("Force") == "true"
 
 
 DECISION = Decision(slug="fields-can-change", check=check)

@@ -44,13 +44,13 @@ class Held:
     release: HelmRelease | None = None
 
 
-def _key(cluster: str, one: Object) -> Key:
+def _object_key(cluster: str, obj: Object) -> Key:
     """Return an object's key.
 
     Applications get no cluster or namespace: all live in Argo CD's own cluster, and manifests often omit its
     namespace.
     """
-    return Key("", one.group, one.kind, "", one.name) if argo.is_application(one) else Key(cluster, *one.key)
+    return Key("", obj.group, obj.kind, "", obj.name) if argo.is_application(obj) else Key(cluster, *obj.key)
 
 
 class Ownership:
@@ -68,11 +68,14 @@ class Ownership:
         for synced in repo.synced:
             self._add_argo(synced)
         # Applications that nothing applies, and the manifests of a repository without either tool.
-        known = {(held.key.kind, held.object.at()) for entries in self.held.values() for held in entries}
-        loose = (*(synced.source.object for synced in repo.synced), *(() if repo.clusters else repo.objects))
-        for one in loose:
-            if (one.kind, one.at()) not in known and (key := _key("", one)) not in self.held:
-                self.held[key].append(Held(key, one))
+        indexed = {(held.key.kind, held.object.at()) for entries in self.held.values() for held in entries}
+        unowned = (
+            *(synced.source.object for synced in repo.synced),
+            *(() if repo.clusters else repo.objects),
+        )
+        for obj in unowned:
+            if (obj.kind, obj.at()) not in indexed and (key := _object_key("", obj)) not in self.held:
+                self.held[key].append(Held(key, obj))
         self.held = dict(self.held)
 
     def first(self, key: Key | None) -> Held | None:
@@ -86,9 +89,9 @@ class Ownership:
     def _add(
         self, cluster: str, objects: Iterable[Object], owner: Key, release: HelmRelease | None = None
     ) -> None:
-        for one in objects:
-            if (key := _key(cluster, one)) != owner:
-                self.held[key].append(Held(key, one, owner, release))
+        for obj in objects:
+            if (key := _object_key(cluster, obj)) != owner:
+                self.held[key].append(Held(key, obj, owner, release))
 
     def _add_flux(self, repo: Repository, cluster: Cluster, name: str) -> None:
         def key_of(renderer: str) -> Key:
@@ -96,12 +99,12 @@ class Ownership:
 
         root = key_of("/".join(cluster.root.key))
         self.held[root].append(Held(root, _graph.as_applied(cluster, cluster.root)))
-        for one in cluster.objects:
-            owner = key_of(one.renderer)
-            is_child = flux.is_kustomization(one) and not one.namespace
-            self._add(name, [replace(one, namespace=owner.namespace) if is_child else one], owner)
+        for obj in cluster.objects:
+            owner = key_of(obj.renderer)
+            is_child = flux.is_kustomization(obj) and not obj.namespace
+            self._add(name, [replace(obj, namespace=owner.namespace) if is_child else obj], owner)
         self.partial |= {
-            key_of(unread.renderer) for unread in repo.unread if unread.renderer and _is_gap(unread)
+            key_of(unread.renderer) for unread in repo.unread if unread.renderer and _may_hide_objects(unread)
         }
         for release in repo.releases_in(cluster):
             self._add_release(name, release, Key(name, *release.object.key))
@@ -109,17 +112,15 @@ class Ownership:
     def _add_release(self, cluster: str, release: HelmRelease, owner: Key) -> None:
         if release.local and release.rendered is None:
             self.partial.add(owner)
-        self._add(
-            cluster, release.rendered or () if release.local else _claims_of_values(release), owner, release
-        )
+        self._add(cluster, release.rendered or () if release.local else _infer_pvcs(release), owner, release)
 
     def _add_argo(self, synced: Synced) -> None:
         source = synced.source
         owner = Key("", argo.GROUP, "Application", "", source.name)
         if source.object.kind == "ApplicationSet" and owner not in self.held:
-            self.held[owner].append(Held(owner, _generated(source), _key("", source.object)))
+            self.held[owner].append(Held(owner, _build_application(source), _object_key("", source.object)))
         if not synced.whole:
-            self.partial |= {owner, _key("", source.object)}
+            self.partial |= {owner, _object_key("", source.object)}
         destination = get(source.application, "spec", "destination", default={})
         cluster = str(destination.get("name") or destination.get("server") or "")
         cluster = "" if cluster.rstrip("/") in _OWN_CLUSTER else cluster
@@ -128,26 +129,26 @@ class Ownership:
             self._add_release(cluster, synced.release, owner)
 
 
-def _is_gap(unread: Unread) -> bool:
+def _may_hide_objects(unread: Unread) -> bool:
     """Whether unreadable input may hide objects. An empty folder or a remote base does not."""
     return unread.text != "" and unread.cause not in ("address", "chart")
 
 
-def _generated(source: Source) -> Object:
+def _build_application(source: Source) -> Object:
     body = Map()
     body.update(source.application)
     return replace(source.object, kind="Application", name=source.name, body=body)
 
 
-def _claims_of_values(release: HelmRelease) -> Iterator[Object]:
+def _infer_pvcs(release: HelmRelease) -> Iterator[Object]:
     """Yield a placeholder object for each PVC that a release's values request."""
     for path, value in walk(release.values):
-        asks = (
+        requests_volume = (
             isinstance(value, dict)
             and "persistence" in path[-2:]
             and ("size" in value or (path[-1] == "persistence" and value.get("enabled") is True))
         )
-        if not asks or is_off(release.values, path) or value.get("existingClaim"):
+        if not requests_volume or is_off(release.values, path) or value.get("existingClaim"):
             continue
         if str(value.get("type", "pvc")).lower() not in ("pvc", "persistentvolumeclaim"):
             continue

@@ -10,7 +10,7 @@ from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.values import Object, get
 
 _FINALIZER = "resources-finalizer.argocd.argoproj.io"
-_MOST_OWNERS = 20
+_MAX_OWNER_DEPTH = 20
 """Maximum length of an owner chain, which may be cyclic."""
 
 
@@ -32,16 +32,16 @@ def deletion(held: Held, before: Ownership, after: Ownership, depth: int = 0) ->
     The annotations and labels from before the change apply, because those are the ones in the cluster.
     """
     owner = before.first(held.owner)
-    if owner is None or depth > _MOST_OWNERS:
+    if owner is None or depth > _MAX_OWNER_DEPTH:
         return None
-    above = deletion(owner, before, after, depth + 1)
-    if above is not None and _deletes_with_itself(owner, held, before):
-        return above
-    present = after.first(owner.key)
-    if present is None or owner.key in after.partial:
+    owner_deletion = deletion(owner, before, after, depth + 1)
+    if owner_deletion is not None and _is_deleted_with_owner(owner, held, before):
+        return owner_deletion
+    current_owner = after.first(owner.key)
+    if current_owner is None or owner.key in after.partial:
         return None
     owners = after.owners(held.key)
-    if (owner.key in owners and not _is_reinstalled(held, after)) or not _prunes(present.object, held):
+    if (owner.key in owners and not _is_reinstalled(held, after)) or not _prunes(current_owner.object, held):
         return None
     return Deletion(held, min(filter(None, owners - {owner.key}), default=None))
 
@@ -49,13 +49,15 @@ def deletion(held: Held, before: Ownership, after: Ownership, depth: int = 0) ->
 def _is_reinstalled(held: Held, after: Ownership) -> bool:
     """Flux uninstalls a release whose name, namespace or storage changes."""
 
-    def identity(one: Held) -> tuple[object, ...]:
-        if (release := one.release) is None or release.object.kind != "HelmRelease":
+    def identity(owned: Held) -> tuple[object, ...]:
+        if (release := owned.release) is None or release.object.kind != "HelmRelease":
             return ()
         storage = release.object.get("spec", "storageNamespace") or release.object.namespace
         return release.release_name, release.namespace, storage
 
-    return all(identity(now) != identity(held) for now in after.held[held.key] if now.owner == held.owner)
+    return all(
+        identity(current) != identity(held) for current in after.held[held.key] if current.owner == held.owner
+    )
 
 
 def _prunes(owner: Object, held: Held) -> bool:
@@ -72,45 +74,47 @@ def _prunes(owner: Object, held: Held) -> bool:
     return not _helm_keeps(held.object)
 
 
-def _deletes_with_itself(owner: Held, held: Held, before: Ownership) -> bool:
+def _is_deleted_with_owner(owner: Held, held: Held, before: Ownership) -> bool:
     """Whether deleting an owner also deletes the object."""
-    one = owner.object
-    if one.kind == "ApplicationSet":
+    obj = owner.object
+    if obj.kind == "ApplicationSet":
         return True
-    if argo.is_application(one):
-        above = before.first(owner.owner)
+    if argo.is_application(obj):
+        parent = before.first(owner.owner)
         by_set = (
-            above is not None
-            and above.object.kind == "ApplicationSet"
-            and (above.object.get("spec", "syncPolicy", "preserveResourcesOnDeletion") is not True)
+            parent is not None
+            and parent.object.kind == "ApplicationSet"
+            and (parent.object.get("spec", "syncPolicy", "preserveResourcesOnDeletion") is not True)
         )
-        cascades = by_set or _FINALIZER in str(one.get("metadata", "finalizers"))
-        is_kept = _argo_option(one, held.object, "Delete") in ("false", "confirm") or _helm_keeps(held.object)
+        cascades = by_set or _FINALIZER in str(obj.get("metadata", "finalizers"))
+        is_kept = _argo_option(obj, held.object, "Delete") in ("false", "confirm") or _helm_keeps(held.object)
         return cascades and not is_kept and held.object.kind != "CustomResourceDefinition"
-    if one.get("spec", "suspend") is True:
+    if obj.get("spec", "suspend") is True:
         return False
-    if flux.is_kustomization(one):
-        policy = one.get("spec", "deletionPolicy", default="MirrorPrune")
-        deletes = one.get("spec", "prune") is True if policy == "MirrorPrune" else policy != "Orphan"
+    if flux.is_kustomization(obj):
+        policy = obj.get("spec", "deletionPolicy", default="MirrorPrune")
+        deletes = obj.get("spec", "prune") is True if policy == "MirrorPrune" else policy != "Orphan"
         return deletes and not exemption(held.object.body, "prune")
     return not _helm_keeps(held.object)
 
 
-def _helm_keeps(one: Object) -> bool:
+def _helm_keeps(obj: Object) -> bool:
     """Whether Helm keeps an object on uninstall: by resource policy, as a hook, or as part of ``crds/``."""
-    annotations = one.get("metadata", "annotations", default={})
+    annotations = obj.get("metadata", "annotations", default={})
     is_kept = annotations.get("helm.sh/resource-policy") == "keep" or "helm.sh/hook" in annotations
     return is_kept or bool(
-        one.template and "/crds/" in f"/{one.file}" and "/templates/" not in f"/{one.file}"
+        obj.template and "/crds/" in f"/{obj.file}" and "/templates/" not in f"/{obj.file}"
     )
 
 
-def argo_options(application: Object, one: Object) -> dict[str, str]:
+def argo_options(application: Object, obj: Object) -> dict[str, str]:
     """Return an object's Argo CD sync options, which override the options of its Application."""
-    own = str(one.get("metadata", "annotations", "argocd.argoproj.io/sync-options", default="")).split(",")
-    options = (*get(application.body, "spec", "syncPolicy", "syncOptions", default=[]), *own)
+    object_options = str(
+        obj.get("metadata", "annotations", "argocd.argoproj.io/sync-options", default="")
+    ).split(",")
+    options = (*get(application.body, "spec", "syncPolicy", "syncOptions", default=[]), *object_options)
     return {name: value for name, _, value in (str(option).strip().partition("=") for option in options)}
 
 
-def _argo_option(application: Object, one: Object, name: str) -> str:
-    return argo_options(application, one).get(name, "")
+def _argo_option(application: Object, obj: Object, name: str) -> str:
+    return argo_options(application, obj).get(name, "")

@@ -60,23 +60,27 @@ class Synced:
     whole: bool = True
 
 
-def is_application(one: Object) -> bool:
+def is_application(obj: Object) -> bool:
     """Whether it is an Application or an ApplicationSet."""
-    return one.group == GROUP and one.kind in ("Application", "ApplicationSet")
+    return obj.group == GROUP and obj.kind in ("Application", "ApplicationSet")
 
 
-def sources(one: Object, folders: Iterable[str], files: Files | None = None) -> Iterator[Source]:
+def sources(obj: Object, folders: Iterable[str], files: Files | None = None) -> Iterator[Source]:
     """Yield the sources of an Application or ApplicationSet. Unresolved template actions keep their ``{{``."""
-    top = ("spec", "template") if one.kind == "ApplicationSet" else ()
-    count = len(one.get(*top, "spec", "sources", default=[]))
-    places = [(*top, "spec", "sources", at) for at in range(count)] or [(*top, "spec", "source")]
-    for parameters in Generators(folders, files).parameters(one.get("spec", "generators")) if top else [{}]:
-        application = filled(one.get(*top, default={}), parameters)
-        name = str(get(application, "metadata", "name", default=one.name))
+    template_path = ("spec", "template") if obj.kind == "ApplicationSet" else ()
+    count = len(obj.get(*template_path, "spec", "sources", default=[]))
+    places = [(*template_path, "spec", "sources", index) for index in range(count)] or [
+        (*template_path, "spec", "source")
+    ]
+    for parameters in (
+        Generators(folders, files).parameters(obj.get("spec", "generators")) if template_path else [{}]
+    ):
+        application = filled(obj.get(*template_path, default={}), parameters)
+        name = str(get(application, "metadata", "name", default=obj.name))
         namespace = str(get(application, "spec", "destination", "namespace", default=""))
         for steps in places:
-            if body := get(application, *steps[len(top) :], default={}):
-                yield Source(one, steps, body, name, "" if OPEN in namespace else namespace, application)
+            if body := get(application, *steps[len(template_path) :], default={}):
+                yield Source(obj, steps, body, name, "" if OPEN in namespace else namespace, application)
 
 
 def takes(source: Source, file: str) -> bool:
@@ -100,32 +104,36 @@ def _matches(file: str, pattern: str) -> bool:
 
 def changes(source: Source) -> dict[str, Any]:
     """Translate a source's Kustomize overrides to the fields of a Flux Kustomization spec."""
-    given = get(source.body, "kustomize", default={})
-    spec = {key: given[key] for key in ("components", "namePrefix", "nameSuffix", "patches") if key in given}
-    if "namespace" in given:
-        spec["targetNamespace"] = given["namespace"]
-    if images := get(given, "images", default=[]):
-        spec["images"] = [_image(str(each)) for each in images]
+    overrides = get(source.body, "kustomize", default={})
+    spec = {
+        key: overrides[key]
+        for key in ("components", "namePrefix", "nameSuffix", "patches")
+        if key in overrides
+    }
+    if "namespace" in overrides:
+        spec["targetNamespace"] = overrides["namespace"]
+    if images := get(overrides, "images", default=[]):
+        spec["images"] = [_parse_image_override(str(image)) for image in images]
     return spec
 
 
-def _image(said: str) -> dict[str, str]:
+def _parse_image_override(override: str) -> dict[str, str]:
     """An override of the form ``[old=]name[:tag][@digest]``."""
-    old, _, new = said.rpartition("=")
+    old, _, new = override.rpartition("=")
     new, _, digest = new.partition("@")
     name, tag = new.rsplit(":", 1) if ":" in base_of(new) else (new, "")
-    found = {"name": re.sub(r":[^/]*$", "", old) or name, "newName": name, "newTag": tag, "digest": digest}
-    return {key: value for key, value in found.items() if value}
+    fields = {"name": re.sub(r":[^/]*$", "", old) or name, "newName": name, "newTag": tag, "digest": digest}
+    return {key: value for key, value in fields.items() if value}
 
 
 def value_files(source: Source) -> Iterator[tuple[str, Place]]:
     """The files of values that are in a Git repository: beside the chart, or in another source (``$name/…``)."""
-    for at, each in enumerate(get(source.body, "helm", "valueFiles", default=[])):
-        said = str(each)
-        if said.startswith(("$", "/")):
-            yield join("", said.partition("/")[2]), source.at("helm", "valueFiles", at)
+    for index, entry in enumerate(get(source.body, "helm", "valueFiles", default=[])):
+        path = str(entry)
+        if path.startswith(("$", "/")):
+            yield join("", path.partition("/")[2]), source.at("helm", "valueFiles", index)
         elif not source.text("chart"):
-            yield join(source.path, said), source.at("helm", "valueFiles", at)
+            yield join(source.path, path), source.at("helm", "valueFiles", index)
 
 
 def has_open_values(source: Source) -> bool:
@@ -148,14 +156,16 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
             # Lines that a generator has put in are not lines of this file.
             has_its_lines = written.count("\n") == helm[key].count("\n")
             layers += (
-                layer if has_its_lines else Layer(layer.values, partial(_only, place))
+                layer if has_its_lines else Layer(layer.values, partial(_fixed_place, place))
                 for layer in charts.of_text(helm[key], place)
             )
-    for at, each in enumerate(maps(helm.get("parameters"))):
-        value = each.get("value")
-        if not each.get("forceString"):
+    for index, parameter in enumerate(maps(helm.get("parameters"))):
+        value = parameter.get("value")
+        if not parameter.get("forceString"):
             value = {"true": True, "false": False}.get(str(value), value)
-        layers.append(charts.of_setting(str(each.get("name")), value, source.at("helm", "parameters", at)))
+        layers.append(
+            charts.of_setting(str(parameter.get("name")), value, source.at("helm", "parameters", index))
+        )
     return charts.asked(
         source.object,
         source.path if local else source.text("chart") or base_of(source.text("repoURL")),
@@ -168,5 +178,5 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
     )
 
 
-def _only(place: Place, *_: str | int) -> Place:
+def _fixed_place(place: Place, *_: str | int) -> Place:
     return place

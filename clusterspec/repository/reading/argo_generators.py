@@ -29,75 +29,87 @@ class Generators:
 
     def parameters(self, generators: Any) -> list[Parameters]:
         """Return each Application's parameters. A generator that queries a server yields one partial set."""
-        found = [parameters for generator in maps(generators) for parameters in self._selected(generator)]
-        return found[:MOST_APPLICATIONS] if any(maps(generators)) else [_UNKNOWN]
+        parameter_sets = [
+            parameters for generator in maps(generators) for parameters in self._expand_and_filter(generator)
+        ]
+        return parameter_sets[:MOST_APPLICATIONS] if any(maps(generators)) else [_UNKNOWN]
 
-    def _selected(self, generator: dict[str, Any]) -> list[Parameters]:
+    def _expand_and_filter(self, generator: dict[str, Any]) -> list[Parameters]:
         selector = get(generator, "selector", default={})
         return [
             parameters
-            for parameters in self._expanded(generator)
+            for parameters in self._expand_generator(generator)
             if not selector or PARTIAL in parameters or _is_selected(selector, parameters)
         ]
 
-    def _expanded(self, generator: dict[str, Any]) -> list[Parameters]:
+    def _expand_generator(self, generator: dict[str, Any]) -> list[Parameters]:
         if "list" in generator:
             open_ended = [_UNKNOWN] if get(generator, "list", "elementsYaml") else []
             return [*maps(get(generator, "list", "elements")), *open_ended]
         if "matrix" in generator:
-            return self._matrix(list(maps(get(generator, "matrix", "generators"))))
+            return self._expand_matrix(list(maps(get(generator, "matrix", "generators"))))
         if "merge" in generator:
-            return self._merged(get(generator, "merge", default={}))
+            return self._expand_merge(get(generator, "merge", default={}))
         git = get(generator, "git", default={})
         # A pattern that matches nothing here is probably meant for another repository.
-        found = [*self._of_directories(git), *self._of_files(git)] or [_UNKNOWN]
+        parameter_sets = [*self._expand_directories(git), *self._expand_files(git)] or [_UNKNOWN]
         values = get(git, "values") or get(generator, "clusters", "values")
-        return [own | {"values": filled(values, own)} for own in found] if values else found
+        return (
+            [parameters | {"values": filled(values, parameters)} for parameters in parameter_sets]
+            if values
+            else parameter_sets
+        )
 
-    def _matrix(self, generators: list[dict[str, Any]]) -> list[Parameters]:
+    def _expand_matrix(self, generators: list[dict[str, Any]]) -> list[Parameters]:
         first, second, *_ = *generators, {}, {}
-        found: list[Parameters] = []
-        for outer in self._selected(first):
+        parameter_sets: list[Parameters] = []
+        for outer in self._expand_and_filter(first):
             # The second generator may use the parameters of the first.
-            found += (merge(inner, outer) for inner in self._selected(filled(second, outer)))
-            if len(found) >= MOST_APPLICATIONS:
+            parameter_sets += (
+                merge(inner, outer) for inner in self._expand_and_filter(filled(second, outer))
+            )
+            if len(parameter_sets) >= MOST_APPLICATIONS:
                 break
-        return found
+        return parameter_sets
 
-    def _merged(self, spec: dict[str, Any]) -> list[Parameters]:
+    def _expand_merge(self, spec: dict[str, Any]) -> list[Parameters]:
         keys = [str(key).split(".") for key in get(spec, "mergeKeys", default=[])]
-        found: list[Parameters]
-        found, *overrides = [self._selected(inner) for inner in maps(spec.get("generators"))] or [[_UNKNOWN]]
+        parameter_sets: list[Parameters]
+        parameter_sets, *overrides = [
+            self._expand_and_filter(inner) for inner in maps(spec.get("generators"))
+        ] or [[_UNKNOWN]]
 
         def identity(parameters: Parameters) -> str:
             return str([parameters.get(".".join(key), get(parameters, *key)) for key in keys])
 
         for override in overrides:
-            if any(PARTIAL in parameters for parameters in (*found, *override)):
+            if any(PARTIAL in parameters for parameters in (*parameter_sets, *override)):
                 return [_UNKNOWN]
             by_identity = {identity(parameters): parameters for parameters in override}
-            found = [merge(parameters, by_identity.get(identity(parameters), {})) for parameters in found]
-        return found
+            parameter_sets = [
+                merge(parameters, by_identity.get(identity(parameters), {})) for parameters in parameter_sets
+            ]
+        return parameter_sets
 
-    def _of_directories(self, git: dict[str, Any]) -> Iterator[Parameters]:
+    def _expand_directories(self, git: dict[str, Any]) -> Iterator[Parameters]:
         patterns = list(maps(git.get("directories")))
         for folder in self._folders if patterns else ():
             # A wildcard does not match a slash here.
             same_depth = [entry for entry in patterns if _pattern(entry).count("/") == folder.count("/")]
-            if folder and _is_among(folder, same_depth) and not base_of(folder).startswith("."):
+            if folder and _matches_patterns(folder, same_depth) and not base_of(folder).startswith("."):
                 yield _with_path({}, git, folder)
 
-    def _of_files(self, git: dict[str, Any]) -> Iterator[Parameters]:
+    def _expand_files(self, git: dict[str, Any]) -> Iterator[Parameters]:
         patterns = list(maps(git.get("files")))
         if self._files is None or not patterns:
             return
         # By default Argo CD runs `git ls-files`, whose wildcards match slashes.
-        for name in (name for name in self._files.names if _is_among(name, patterns)):
+        for name in (name for name in self._files.names if _matches_patterns(name, patterns)):
             try:
-                documents, wrong = yamls.documents(name, self._files.text(name).expandtabs(2))
+                documents, parse_error = yamls.documents(name, self._files.text(name).expandtabs(2))
             except (OSError, UnicodeDecodeError, limits.Beyond):
-                documents, wrong = (), True
-            body: Any = _UNKNOWN if wrong else documents[0].body if documents else {}
+                documents, parse_error = (), True
+            body: Any = _UNKNOWN if parse_error else documents[0].body if documents else {}
             for content in maps(body if isinstance(body, list) else [body]):
                 yield _with_path(content, git, folder_of(name), base_of(name))
 
@@ -106,7 +118,7 @@ def _pattern(entry: dict[str, Any]) -> str:
     return join("", str(entry.get("path")))
 
 
-def _is_among(path: str, patterns: list[dict[str, Any]]) -> bool:
+def _matches_patterns(path: str, patterns: list[dict[str, Any]]) -> bool:
     matching = [
         entry
         for entry in patterns

@@ -23,8 +23,8 @@ _ACTION = re.compile(r"\{\{-?\s*+([^{}]{1,500}?)\s*-?\}\}")
 _TOKEN = re.compile(r'"[^"\\]*"|`[^`]*`|[()|]|[^\s()|]+')
 _FIELD = re.compile(r"\$?(?:\.[\w-]+)+|\.")
 _FLAT = re.compile(r"[\w.-]+(?:\[\d+\])?")
-_LONGEST_NAME = 253
-_WIDEST_MARGIN = 100
+_MAX_NAME_LENGTH = 253
+_MAX_INDENT = 100
 
 
 class _Unknown(Exception):
@@ -33,10 +33,10 @@ class _Unknown(Exception):
 
 def normalized(name: str) -> str:
     """Convert a name to a valid Kubernetes name, as Argo CD does."""
-    return re.sub(r"[^-a-z0-9.]", "-", name.lower())[:_LONGEST_NAME].strip("-.")
+    return re.sub(r"[^-a-z0-9.]", "-", name.lower())[:_MAX_NAME_LENGTH].strip("-.")
 
 
-def _replaced(old: str, new: str, text: str) -> str:
+def _replace_text(old: str, new: str, text: str) -> str:
     if text.count(old) * len(new) > limits.LARGEST_SOURCE:
         raise _Unknown
     return text.replace(old, new)
@@ -55,9 +55,9 @@ def _as_yaml(value: Any) -> str:
     return "\n".join(f"{_as_json(str(key))}: {_as_json(inner)}" for key, inner in value.items())
 
 
-def _indented(width: int, text: str) -> str:
-    margin = " " * min(width, _WIDEST_MARGIN)
-    return margin + _replaced("\n", f"\n{margin}", text)
+def _indent_text(width: int, text: str) -> str:
+    margin = " " * min(width, _MAX_INDENT)
+    return margin + _replace_text("\n", f"\n{margin}", text)
 
 
 _FUNCTIONS: Mapping[str, Callable[..., Any]] = {
@@ -65,13 +65,13 @@ _FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "default": lambda fallback, value=None: value or fallback,
     "dig": lambda *args: get(args[-1], *args[:-2]) or args[-2],
     "dir": lambda path: folder_of(path) or ".",
-    "indent": _indented,
+    "indent": _indent_text,
     "index": get,
     "lower": str.lower,
-    "nindent": lambda width, text: f"\n{_indented(width, text)}",
+    "nindent": lambda width, text: f"\n{_indent_text(width, text)}",
     "normalize": normalized,
     "or": lambda *values: next(filter(None, values), values[-1]),
-    "replace": _replaced,
+    "replace": _replace_text,
     "toJson": _as_json,
     "toString": str,
     "toYaml": _as_yaml,
@@ -93,16 +93,16 @@ def filled(value: Any, parameters: Parameters) -> Any:
     if isinstance(value, list):
         return [filled(inner, parameters) for inner in value]
     if isinstance(value, str) and OPEN in value:
-        return _ACTION.sub(lambda action: _text(action, parameters), value)
+        return _ACTION.sub(lambda action: _render_action(action, parameters), value)
     return value
 
 
-def _text(action: re.Match[str], parameters: Parameters) -> str:
+def _render_action(action: re.Match[str], parameters: Parameters) -> str:
     try:
         if _FLAT.fullmatch(action[1]) and not action[1].startswith("."):
-            value = _flat(action[1], parameters)
+            value = _get_flat_parameter(action[1], parameters)
         else:
-            value = _pipeline(iter(_TOKEN.findall(action[1])), parameters)
+            value = _evaluate_pipeline(iter(_TOKEN.findall(action[1])), parameters)
     except (_Unknown, TypeError, AttributeError, IndexError):
         return action[0]
     if value is None or isinstance(value, dict | list):
@@ -110,7 +110,7 @@ def _text(action: re.Match[str], parameters: Parameters) -> str:
     return str(value).lower() if isinstance(value, bool) else str(value)
 
 
-def _flat(name: str, parameters: Parameters) -> Any:
+def _get_flat_parameter(name: str, parameters: Parameters) -> Any:
     """A parameter without goTemplate: ``path``, ``path[1]``, ``cluster.name``."""
     key, _, segment = name.removesuffix("]").partition("[")
     value = parameters.get(key, get(parameters, *key.split(".")))
@@ -119,7 +119,7 @@ def _flat(name: str, parameters: Parameters) -> Any:
     return value.get("path") if isinstance(value, dict) and "segments" in value else value
 
 
-def _pipeline(tokens: Iterator[str], parameters: Parameters) -> Any:
+def _evaluate_pipeline(tokens: Iterator[str], parameters: Parameters) -> Any:
     """The value of the commands up to the closing parenthesis, or the end."""
     commands: list[list[Any]] = [[]]
     for word in tokens:
@@ -128,7 +128,9 @@ def _pipeline(tokens: Iterator[str], parameters: Parameters) -> Any:
         if word == "|":
             commands.append([])
         else:
-            commands[-1].append(_pipeline(tokens, parameters) if word == "(" else _operand(word, parameters))
+            commands[-1].append(
+                _evaluate_pipeline(tokens, parameters) if word == "(" else _evaluate_operand(word, parameters)
+            )
     piped: list[Any] = []
     for first, *arguments in filter(None, commands):
         if not callable(first) and (arguments or piped):
@@ -137,7 +139,7 @@ def _pipeline(tokens: Iterator[str], parameters: Parameters) -> Any:
     return piped[0]
 
 
-def _operand(word: str, parameters: Parameters) -> Any:
+def _evaluate_operand(word: str, parameters: Parameters) -> Any:
     if word[0] in '"`':
         return word[1:-1]
     if word.isdecimal():

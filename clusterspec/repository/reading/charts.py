@@ -34,33 +34,37 @@ def is_template(name: str, charts: Iterable[str]) -> bool:
 
 def charts(documents: Iterable[Document]) -> tuple[Chart, ...]:
     """The charts with their default values."""
-    by_file = {each.file: each for each in documents if isinstance(each.body, Map)}
+    by_file = {document.file: document for document in documents if isinstance(document.body, Map)}
     return tuple(
         Chart(
             folder=folder_of(file),
-            name=str(each.body.get("name", "")),
-            version=str(each.body.get("version", "")),
-            document=each,
+            name=str(document.body.get("name", "")),
+            version=str(document.body.get("version", "")),
+            document=document,
             values=by_file.get(join(folder_of(file), "values.yaml")),
         )
-        for file, each in by_file.items()
+        for file, document in by_file.items()
         if base_of(file) == CHART
     )
 
 
 def of_file(by_file: ByFile, name: str) -> Iterator[Layer]:
     """The values in a file."""
-    return (Layer(each.body, each.at) for each in by_file.get(name, ()) if isinstance(each.body, Map))
+    return (
+        Layer(document.body, document.at)
+        for document in by_file.get(name, ())
+        if isinstance(document.body, Map)
+    )
 
 
 def of_text(text: str, place: Place) -> Iterator[Layer]:
     """Parse Helm values from a YAML string that starts on the line after ``place``."""
-    for each in yamls.documents(place.file, text)[0]:
-        if isinstance(each.body, Map):
-            yield Layer(each.body, partial(_below, place, each.body))
+    for document in yamls.documents(place.file, text)[0]:
+        if isinstance(document.body, Map):
+            yield Layer(document.body, partial(_offset_place, place, document.body))
 
 
-def _below(place: Place, body: Map, *path: str | int) -> Place:
+def _offset_place(place: Place, body: Map, *path: str | int) -> Place:
     return Place(place.file, place.line + line(body, *path))
 
 
@@ -76,89 +80,89 @@ def releases(
     objects: Iterable[Object], own: Iterable[Chart], by_file: ByFile | None = None
 ) -> Iterator[HelmRelease]:
     """The HelmReleases among the objects of one cluster, with their merged values."""
-    every = tuple(objects)
-    named = {(one.kind, one.namespace, one.name): one for one in every}
-    sources = {(one.kind, one.name): one for one in every if one.kind in ("OCIRepository", "HelmChart")}
+    all_objects = tuple(objects)
+    objects_by_key = {(obj.kind, obj.namespace, obj.name): obj for obj in all_objects}
+    sources = {(obj.kind, obj.name): obj for obj in all_objects if obj.kind in ("OCIRepository", "HelmChart")}
     local = {chart.folder: chart for chart in own}
-    for one in every:
-        if one.kind == "HelmRelease" and one.group == GROUP:
-            yield _release(one, named, sources, local, by_file or {})
+    for obj in all_objects:
+        if obj.kind == "HelmRelease" and obj.group == GROUP:
+            yield _parse_release(obj, objects_by_key, sources, local, by_file or {})
 
 
-def _release(
-    one: Object,
-    named: Mapping[tuple[str, str, str], Object],
+def _parse_release(
+    obj: Object,
+    objects_by_key: Mapping[tuple[str, str, str], Object],
     sources: Mapping[tuple[str, str], Object],
     local: Mapping[str, Chart],
     by_file: ByFile,
 ) -> HelmRelease:
-    spec = one.get("spec", "chart", "spec", default={})
-    place = one.at("spec", "chart", "spec", "version" if spec.get("version") else "chart")
+    spec = obj.get("spec", "chart", "spec", default={})
+    place = obj.at("spec", "chart", "spec", "version" if spec.get("version") else "chart")
     reference = get(spec, "sourceRef", default={})
-    if given := one.get("spec", "chartRef", default={}):
-        reference, spec = given, {"chart": given.get("name", "")}
-        found = sources.get((str(given.get("kind")), str(given.get("name"))))
-        if found is not None and found.kind == "HelmChart":
-            spec, place = found.get("spec", default={}), found.at("spec", "version")
+    if chart_ref := obj.get("spec", "chartRef", default={}):
+        reference, spec = chart_ref, {"chart": chart_ref.get("name", "")}
+        source = sources.get((str(chart_ref.get("kind")), str(chart_ref.get("name"))))
+        if source is not None and source.kind == "HelmChart":
+            spec, place = source.get("spec", default={}), source.at("spec", "version")
             reference = get(spec, "sourceRef", default={})
-        elif found is not None:
-            ref = found.get("spec", "ref", default={})
-            spec["chart"] = str(found.get("spec", "url", default="")).rpartition("/")[2] or spec["chart"]
+        elif source is not None:
+            ref = source.get("spec", "ref", default={})
+            spec["chart"] = str(source.get("spec", "url", default="")).rpartition("/")[2] or spec["chart"]
             spec["version"] = ref.get("digest") or ref.get("tag") or ref.get("semver")
     chart = str(spec.get("chart", ""))
-    target = str(one.get("spec", "targetNamespace", default=""))
-    here = local.get(join("", chart)) if reference.get("kind") in ("GitRepository", "Bucket") else None
-    files = get(spec, "valuesFiles", default=[]) if here else []
+    target = str(obj.get("spec", "targetNamespace", default=""))
+    local_chart = local.get(join("", chart)) if reference.get("kind") in ("GitRepository", "Bucket") else None
+    files = get(spec, "valuesFiles", default=[]) if local_chart else []
     layers = (
         *(layer for name in files for layer in of_file(by_file, join("", str(name)))),
-        *_from_others(one, named, by_file),
-        Layer(one.get("spec", "values", default=Map()), partial(one.at, "spec", "values")),
+        *_read_values_from(obj, objects_by_key, by_file),
+        Layer(obj.get("spec", "values", default=Map()), partial(obj.at, "spec", "values")),
     )
     return HelmRelease(
-        object=one,
+        object=obj,
         chart=chart,
         version=str(spec.get("version") or ""),
         source_kind=str(reference.get("kind", "")),
-        release_name=str(one.get("spec", "releaseName") or (f"{target}-{one.name}" if target else one.name)),
-        namespace=target or one.namespace,
+        release_name=str(obj.get("spec", "releaseName") or (f"{target}-{obj.name}" if target else obj.name)),
+        namespace=target or obj.namespace,
         values=merged(layers),
-        local=here,
+        local=local_chart,
         place=place,
         layers=layers,
     )
 
 
-def _from_others(
-    one: Object, named: Mapping[tuple[str, str, str], Object], by_file: ByFile
+def _read_values_from(
+    obj: Object, objects_by_key: Mapping[tuple[str, str, str], Object], by_file: ByFile
 ) -> Iterator[Layer]:
     """Yield the values from a HelmRelease's ``valuesFrom`` ConfigMaps, in order."""
-    for source in maps(one.get("spec", "valuesFrom")):
-        other = named.get(("ConfigMap", one.namespace, str(source.get("name"))))
+    for source in maps(obj.get("spec", "valuesFrom")):
+        config_map = objects_by_key.get(("ConfigMap", obj.namespace, str(source.get("name"))))
         key = str(source.get("valuesKey", "values.yaml"))
         if (
             source.get("kind") != "ConfigMap"
-            or other is None
-            or not isinstance(text := other.get("data", key), str)
+            or config_map is None
+            or not isinstance(text := config_map.get("data", key), str)
         ):
             continue
         if isinstance(target := source.get("targetPath"), str):
-            yield of_setting(target, text, other.at("data", key))
+            yield of_setting(target, text, config_map.at("data", key))
             continue
-        file = "" if other.source else _generated_from(by_file, other, key)
-        for layer in of_text(text, other.at("data", key)):
+        file = "" if config_map.source else _find_generator_file(by_file, config_map, key)
+        for layer in of_text(text, config_map.at("data", key)):
             yield Layer(layer.values, by_file[file][0].at) if file in by_file else layer
 
 
-def _generated_from(by_file: ByFile, one: Object, key: str) -> str:
+def _find_generator_file(by_file: ByFile, obj: Object, key: str) -> str:
     """The file that a generator has put into a ConfigMap under this key."""
-    for document in by_file.get(one.file, ()):
+    for document in by_file.get(obj.file, ()):
         for generator in maps(get(document.body, "configMapGenerator")):
             for entry in (
-                get(generator, "files", default=[]) if str(generator.get("name")) in one.name else ()
+                get(generator, "files", default=[]) if str(generator.get("name")) in obj.name else ()
             ):
-                said, _, file = str(entry).rpartition("=")
-                if (said or base_of(file)) == key:
-                    return join(folder_of(one.file), file)
+                explicit_key, _, file = str(entry).rpartition("=")
+                if (explicit_key or base_of(file)) == key:
+                    return join(folder_of(obj.file), file)
     return ""
 
 
@@ -166,7 +170,7 @@ def asked(
     by: Object, chart: str, version: Any, place: Place, layers: Iterable[Layer], **known: Any
 ) -> HelmRelease:
     """Build a release that has no HelmRelease. Optional keywords: ``local``, ``release_name``, ``namespace``."""
-    every = tuple(layers)
+    all_layers = tuple(layers)
     return HelmRelease(
         object=by,
         chart=chart,
@@ -174,10 +178,10 @@ def asked(
         source_kind="GitRepository" if known.get("local") else REPOSITORY,
         release_name=str(known.get("release_name") or by.name),
         namespace=str(known.get("namespace") or ""),
-        values=merged(every),
+        values=merged(all_layers),
         local=known.get("local"),
         place=place,
-        layers=every,
+        layers=all_layers,
     )
 
 
@@ -190,21 +194,21 @@ def of_kustomization(document: Document, own: Mapping[str, Chart], by_file: ByFi
     """The charts that a kustomization inflates."""
     folder = folder_of(document.file)
     home = str(get(document.body, "helmGlobals", "chartHome", default="charts"))
-    for at, each in enumerate(get(document.body, "helmCharts", default=[])):
-        name = str(get(each, "name", default=""))
-        files = (get(each, "valuesFile"), *get(each, "additionalValuesFiles", default=[]))
+    for index, entry in enumerate(get(document.body, "helmCharts", default=[])):
+        name = str(get(entry, "name", default=""))
+        files = (get(entry, "valuesFile"), *get(entry, "additionalValuesFiles", default=[]))
         layers = [layer for file in files if file for layer in of_file(by_file, join(folder, str(file)))]
-        if inline := get(each, "valuesInline", default=Map()):
-            layers.append(Layer(inline, partial(document.at, "helmCharts", at, "valuesInline")))
+        if inline := get(entry, "valuesInline", default=Map()):
+            layers.append(Layer(inline, partial(document.at, "helmCharts", index, "valuesInline")))
         yield asked(
             named_chart(name, document),
             name,
-            get(each, "version"),
-            document.at("helmCharts", at, "version"),
+            get(entry, "version"),
+            document.at("helmCharts", index, "version"),
             layers,
-            local=None if get(each, "repo") else own.get(join(folder, f"{home}/{name}")),
-            release_name=get(each, "releaseName"),
-            namespace=get(each, "namespace") or get(document.body, "namespace"),
+            local=None if get(entry, "repo") else own.get(join(folder, f"{home}/{name}")),
+            release_name=get(entry, "releaseName"),
+            namespace=get(entry, "namespace") or get(document.body, "namespace"),
         )
 
 
@@ -214,28 +218,28 @@ def dependencies(release: HelmRelease, by_file: ByFile) -> Iterator[HelmRelease]
         return
     documents = (chart.document, *by_file.get(join(chart.folder, "requirements.yaml"), ()))
     locks = (
-        each
+        lock_document
         for name in ("Chart.lock", "requirements.lock")
-        for each in by_file.get(join(chart.folder, name), ())
+        for lock_document in by_file.get(join(chart.folder, name), ())
     )
     locked = {
-        str(each.get("name")): each.get("version")
+        str(dependency.get("name")): dependency.get("version")
         for lock in locks
-        for each in maps(get(lock.body, "dependencies"))
+        for dependency in maps(get(lock.body, "dependencies"))
     }
     layers = (*of_file(by_file, join(chart.folder, "values.yaml")), *release.layers)
     for document in documents:
-        for at, each in enumerate(get(document.body, "dependencies", default=[])):
-            if str(get(each, "repository") or "file://").startswith("file://"):
+        for index, dependency in enumerate(get(document.body, "dependencies", default=[])):
+            if str(get(dependency, "repository") or "file://").startswith("file://"):
                 continue
-            name = str(get(each, "name"))
-            key = str(get(each, "alias") or name)
+            name = str(get(dependency, "name"))
+            key = str(get(dependency, "alias") or name)
             yield asked(
                 named_chart(chart.name, chart.document),
                 name,
-                locked.get(name) or get(each, "version"),
-                document.at("dependencies", at, "version"),
-                (Layer(get(one.values, key, default=Map()), partial(one.at, key)) for one in layers),
+                locked.get(name) or get(dependency, "version"),
+                document.at("dependencies", index, "version"),
+                (Layer(get(layer.values, key, default=Map()), partial(layer.at, key)) for layer in layers),
                 release_name=release.release_name,
                 namespace=release.namespace,
             )

@@ -25,7 +25,7 @@ from clusterspec.repository.values import Object, Unread, maps
 ENCRYPTED = "ENC["
 """The prefix of values that SOPS has encrypted."""
 _DISABLED = re.compile(r"^    kustomize\.toolkit\.fluxcd\.io/substitute: disabled$", re.MULTILINE)
-_BETWEEN = "\n---\n"
+_DOCUMENT_SEPARATOR = "\n---\n"
 
 Settings = dict[tuple[str, str, str], Object]
 """ConfigMaps and Secrets by kind, namespace and name."""
@@ -50,61 +50,77 @@ class Clusters:
         deliveries = Deliveries(self.rendering.files, self.sources, self.written, root.prefix, self._ignored)
         builds = Builds(self.rendering, deliveries, root.prefix)
         reached = {first.key: first}
-        everything: list[Object] = []
+        objects: list[Object] = []
         settings: Settings = {}
         waiting = [(first, builds.of_root(first))]
-        found: list[Object] = []
+        unstarted: list[Object] = []
         while waiting:
             # Flux tries a Kustomization again until its variables and its source exist.
-            at = next((at for at, (one, _) in enumerate(waiting) if _has_variables(one, settings)), 0)
-            current, build = waiting.pop(at)
-            yielded = self._yielded(current, build, builds, settings) if build else ()
-            everything += yielded
-            settings |= _settings(yielded)
-            deliveries.learn(yielded)
-            for one in filter(flux.is_kustomization, yielded):
-                key = (one.namespace or current.target_namespace or current.key[0], one.name)
+            index = next(
+                (
+                    index
+                    for index, (kustomization, _) in enumerate(waiting)
+                    if _has_variables(kustomization, settings)
+                ),
+                0,
+            )
+            current, build = waiting.pop(index)
+            rendered = self._collect_objects(current, build, builds, settings) if build else ()
+            objects += rendered
+            settings |= _index_settings(rendered)
+            deliveries.learn(rendered)
+            for kustomization in filter(flux.is_kustomization, rendered):
+                key = (
+                    kustomization.namespace or current.target_namespace or current.key[0],
+                    kustomization.name,
+                )
                 if key not in reached:
-                    found.append(replace(one, namespace=key[0]))
-                    reached[key] = flux.kustomization(found[-1], None, rooted=True)
-            ready = [one for one in found if not deliveries.is_awaited(one)]
-            for one in ready if ready or waiting else list(found):
-                found.remove(one)
-                child, build = builds.of(one)
+                    unstarted.append(replace(kustomization, namespace=key[0]))
+                    reached[key] = flux.kustomization(unstarted[-1], None, rooted=True)
+            ready = [kustomization for kustomization in unstarted if not deliveries.is_awaited(kustomization)]
+            for kustomization in ready if ready or waiting else list(unstarted):
+                unstarted.remove(kustomization)
+                child, build = builds.of(kustomization)
                 reached[child.key] = child
                 waiting.append((child, build))
-        self.supplies.append(Supply(deliveries, tuple(everything), tuple(builds.undelivered)))
+        self.supplies.append(Supply(deliveries, tuple(objects), tuple(builds.undelivered)))
         return Cluster(
             first.path or ".",
             first,
             tuple(reached.values()),
-            tuple(everything),
+            tuple(objects),
             root.guessed,
             tuple(self._unset),
             frozenset(self._defined),
         )
 
-    def _yielded(
-        self, one: FluxKustomization, build: Build, builds: Builds, settings: Settings
+    def _collect_objects(
+        self, kustomization: FluxKustomization, build: Build, builds: Builds, settings: Settings
     ) -> tuple[Object, ...]:
-        name, path = "/".join(one.key), one.path or ""
-        spec, files = one.object.get("spec", default={}), build.known.files
-        text = builds.finished(one, build)
+        name, path = "/".join(kustomization.key), kustomization.path or ""
+        spec, files = kustomization.object.get("spec", default={}), build.known.files
+        text = builds.finished(kustomization, build)
         if text is None:
             return ()
         if "postBuild" in spec and "$" in text:
-            variables = self._variables(one, settings)
+            variables = self._resolve_variables(kustomization, settings)
             self._defined |= {*variables.known, *variables.hidden}
             if variables.known or variables.hidden or not variables.complete:
-                text = _BETWEEN.join(
-                    self._substituted(one, each, variables, settings, files) for each in text.split(_BETWEEN)
+                text = _DOCUMENT_SEPARATOR.join(
+                    self._substitute_variables(kustomization, document, variables, settings, files)
+                    for document in text.split(_DOCUMENT_SEPARATOR)
                 )
-        found = self.rendering.objects(text, name, one.object.at("spec", "path"), files)
-        self.rendering.renders.append(Render(path, found))
-        return found
+        objects = self.rendering.objects(text, name, kustomization.object.at("spec", "path"), files)
+        self.rendering.renders.append(Render(path, objects))
+        return objects
 
-    def _substituted(
-        self, one: FluxKustomization, text: str, variables: Variables, settings: Settings, files: Files
+    def _substitute_variables(
+        self,
+        kustomization: FluxKustomization,
+        text: str,
+        variables: Variables,
+        settings: Settings,
+        files: Files,
     ) -> str:
         if "$" not in text or _DISABLED.search(text):
             return text
@@ -112,83 +128,92 @@ class Clusters:
         try:
             substituted = variables.put_into(text, strict=True)
         except BadSubstitution as error:
-            named = re.search(r"^kind: (.*)\n(?:.*\n)*?  name: (.*)", text, re.MULTILINE)
-            why = f"Flux cannot substitute in {' '.join(named.groups()) if named else 'an object'}: {error}"
-            self.rendering.lacks(Unread(one.object.at("spec", "postBuild"), "rendered", why, text=text))
+            match = re.search(r"^kind: (.*)\n(?:.*\n)*?  name: (.*)", text, re.MULTILINE)
+            reason = (
+                f"Flux cannot substitute in {' '.join(match.groups()) if match else 'an object'}: {error}"
+            )
+            self.rendering.lacks(
+                Unread(kustomization.object.at("spec", "postBuild"), "rendered", reason, text=text)
+            )
             return text
         if variables.unset:
-            place = one.object.at("spec", "postBuild")
+            place = kustomization.object.at("spec", "postBuild")
             keys = (
-                _key(one, source) for source in maps(one.object.get("spec", "postBuild", "substituteFrom"))
+                _key(kustomization, source)
+                for source in maps(kustomization.object.get("spec", "postBuild", "substituteFrom"))
             )
             unread = tuple(
-                Reference(*key, place) for key in keys if not (key in settings or self._only(*key))
+                Reference(*key, place)
+                for key in keys
+                if not (key in settings or self._find_unique_manifest(*key))
             )
             defined = frozenset({*variables.known, *variables.hidden})
-            for raw in self.rendering.objects(text, "/".join(one.key), place, files):
+            for raw in self.rendering.objects(text, "/".join(kustomization.key), place, files):
                 self._unset.append(Unset(raw, frozenset(variables.unset), unread, defined))
         return substituted
 
-    def _variables(self, one: FluxKustomization, settings: Settings) -> Variables:
-        found: dict[str, str | None] = {}
+    def _resolve_variables(self, kustomization: FluxKustomization, settings: Settings) -> Variables:
+        values: dict[str, str | None] = {}
         complete = True
-        for source in maps(one.object.get("spec", "postBuild", "substituteFrom")):
-            named = settings.get(_key(one, source)) or self._only(*_key(one, source))
-            if named is None:
+        for source in maps(kustomization.object.get("spec", "postBuild", "substituteFrom")):
+            source_object = settings.get(_key(kustomization, source)) or self._find_unique_manifest(
+                *_key(kustomization, source)
+            )
+            if source_object is None:
                 complete &= source.get("optional") is True and source.get("kind") == "ConfigMap"
             else:
-                found |= data(named)
-        given = one.object.get("spec", "postBuild", "substitute", default={})
-        found |= {key: _text(value) for key, value in given.items()}
-        known = {key: text.replace("\n", "") for key, text in found.items() if text is not None}
-        return Variables(known, complete, frozenset(found.keys() - known.keys()))
+                values |= data(source_object)
+        inline_values = kustomization.object.get("spec", "postBuild", "substitute", default={})
+        values |= {key: _to_text(value) for key, value in inline_values.items()}
+        known = {key: text.replace("\n", "") for key, text in values.items() if text is not None}
+        return Variables(known, complete, frozenset(values.keys() - known.keys()))
 
-    def _only(self, kind: str, namespace: str, name: str) -> Object | None:
+    def _find_unique_manifest(self, kind: str, namespace: str, name: str) -> Object | None:
         """Find a ConfigMap or Secret that Flux has not applied yet.
 
         Return None if several match, because each may belong to another cluster.
         """
-        found = [
-            one
-            for one in self.written
-            if (one.kind, one.name) == (kind, name) and one.namespace in (namespace, "")
+        matches = [
+            obj
+            for obj in self.written
+            if (obj.kind, obj.name) == (kind, name) and obj.namespace in (namespace, "")
         ]
-        return found[0] if len(found) == 1 else None
+        return matches[0] if len(matches) == 1 else None
 
 
-def _key(one: FluxKustomization, source: Mapping[str, Any]) -> tuple[str, str, str]:
-    return str(source.get("kind")), one.object.namespace, str(source.get("name"))
+def _key(kustomization: FluxKustomization, source: Mapping[str, Any]) -> tuple[str, str, str]:
+    return str(source.get("kind")), kustomization.object.namespace, str(source.get("name"))
 
 
-def _has_variables(one: FluxKustomization, settings: Settings) -> bool:
-    sources = maps(one.object.get("spec", "postBuild", "substituteFrom"))
-    return all(_key(one, each) in settings for each in sources)
+def _has_variables(kustomization: FluxKustomization, settings: Settings) -> bool:
+    sources = maps(kustomization.object.get("spec", "postBuild", "substituteFrom"))
+    return all(_key(kustomization, source) in settings for source in sources)
 
 
-def _settings(objects: Iterable[Object]) -> Settings:
+def _index_settings(objects: Iterable[Object]) -> Settings:
     return {
-        (one.kind, one.namespace, one.name): one for one in objects if one.kind in ("ConfigMap", "Secret")
+        (obj.kind, obj.namespace, obj.name): obj for obj in objects if obj.kind in ("ConfigMap", "Secret")
     }
 
 
-def data(one: Object) -> dict[str, str | None]:
+def data(obj: Object) -> dict[str, str | None]:
     """The values of a ConfigMap or Secret; None for one that is encrypted, or binary."""
-    found: dict[str, str | None] = {}
+    values: dict[str, str | None] = {}
     for part in ("data", "stringData"):
-        for key, value in one.get(part, default={}).items():
-            text = _text(value)
-            encoded = one.kind == "Secret" and part == "data"
-            found[key] = None if text.startswith(ENCRYPTED) else _decoded(text) if encoded else text
-    return found
+        for key, value in obj.get(part, default={}).items():
+            text = _to_text(value)
+            encoded = obj.kind == "Secret" and part == "data"
+            values[key] = None if text.startswith(ENCRYPTED) else _decode_base64(text) if encoded else text
+    return values
 
 
-def _decoded(text: str) -> str | None:
+def _decode_base64(text: str) -> str | None:
     try:
         return base64.b64decode("".join(text.split()), validate=True).decode()
     except (binascii.Error, ValueError):
         return None
 
 
-def _text(value: Any) -> str:
+def _to_text(value: Any) -> str:
     """A value as text, as in a ConfigMap."""
     return str(value).lower() if isinstance(value, bool) else "" if value is None else str(value)

@@ -101,7 +101,7 @@ class Deliveries:
     ) -> None:
         """``prefix`` is the root folder of an OCI artifact. ``known`` caches ignore rules by their text."""
         self._files, self._sources, self._prefix, self._ignore_rules = files, sources, prefix, known
-        self._written = [one for one in written if one.kind == GENERATOR]
+        self._written = [obj for obj in written if obj.kind == GENERATOR]
         self._rendered: list[Object] = []
         self._cache: dict[object, Delivery] = {}
         self._artifacts: dict[int, dict[str, _Artifact]] = {}
@@ -109,43 +109,47 @@ class Deliveries:
 
     def learn(self, objects: Iterable[Object]) -> None:
         """Note the sources among rendered objects."""
-        self._rendered += (one for one in objects if one.kind in (GIT, GENERATOR))
+        self._rendered += (obj for obj in objects if obj.kind in (GIT, GENERATOR))
 
     def is_awaited(self, by: Object) -> bool:
         """Whether the source of an object is not rendered yet, and may still be."""
         reference = by.get("spec", "sourceRef")
         kind, name = get(reference, "kind"), str(get(reference, "name"))
         if kind == ARTIFACT:
-            return not any(name in self._artifacts_of(one) for one in self._rendered)
-        is_rendered = any((one.kind, one.name) == (kind, name) for one in self._rendered)
+            return not any(name in self._artifacts_of(obj) for obj in self._rendered)
+        is_rendered = any((obj.kind, obj.name) == (kind, name) for obj in self._rendered)
         return kind == GIT and not is_rendered and self._sources.named(reference, by) is not None
 
     @property
     def artifacts(self) -> frozenset[str]:
         """The names of the artifacts that the rendered generators make."""
-        return frozenset(name for one in self._rendered for name in self._artifacts_of(one))
+        return frozenset(name for obj in self._rendered for name in self._artifacts_of(obj))
 
     def of(self, reference: Any, by: Object) -> Delivery | None:
         """Resolve a ``sourceRef`` to its content. Return None for an artifact that no generator creates."""
         kind, name = str(get(reference, "kind", default=GIT)), str(get(reference, "name", default=SYSTEM))
         if kind == ARTIFACT:
             for generators in (self._rendered, self._written):
-                makers = [one for one in generators if name in self._artifacts_of(one)]
-                if maker := nearest(makers, reference, by):
-                    return self._artifact(self._artifacts_of(maker)[name])
+                producers = [obj for obj in generators if name in self._artifacts_of(obj)]
+                if producer := nearest(producers, reference, by):
+                    return self._get_artifact(self._artifacts_of(producer)[name])
             return None
-        rendered = [one for one in self._rendered if (one.kind, one.name) == (kind, name)]
+        rendered = [obj for obj in self._rendered if (obj.kind, obj.name) == (kind, name)]
         namespace = get(reference, "namespace") or by.namespace
         source = self._sources.named({"kind": kind, "name": name, "namespace": namespace}, by)
         if kind == "HelmChart" or (
             source and address(str(source.get("spec", "url"))) not in self._sources.own
         ):
             return self._external
-        source = next((one for one in rendered if one.namespace == namespace), source)
+        source = next((obj for obj in rendered if obj.namespace == namespace), source)
         key = id(source) if source else (kind, name)
         if key not in self._cache:
             self._cache[key] = self._external  # stops recursive includes
-            self._cache[key] = self._repository(source, name) if kind == GIT else self._pushed(source, kind)
+            self._cache[key] = (
+                self._build_git_source(source, name)
+                if kind == GIT
+                else self._build_pushed_source(source, kind)
+            )
         # A source that this cluster has not rendered may belong to another cluster.
         is_of_cluster = source is None or source in rendered or source.file == by.file
         if not is_of_cluster and (key, "written") not in self._cache:
@@ -154,55 +158,59 @@ class Deliveries:
 
     def defects(self) -> Iterator[Undelivered]:
         """Yield the errors that prevent rendered sources from being built, including unused sources."""
-        for one in self._rendered:
-            made = (
-                [self.of({"kind": GIT, "name": one.name}, one)]
-                if one.kind == GIT
-                else map(self._artifact, self._artifacts_of(one).values())
+        for obj in self._rendered:
+            deliveries = (
+                [self.of({"kind": GIT, "name": obj.name}, obj)]
+                if obj.kind == GIT
+                else map(self._get_artifact, self._artifacts_of(obj).values())
             )
-            yield from (defect for each in made if each is not None for defect in each.defects)
+            yield from (
+                defect for delivery in deliveries if delivery is not None for defect in delivery.defects
+            )
 
-    def _ignored(self, source: Object | None) -> Ignored:
-        own = str(source.get("spec", "ignore", default="")) if source else ""
-        if own not in self._ignore_rules:
-            self._ignore_rules[own] = sourceignore.ignored(self._files, own)
-        return self._ignore_rules[own]
+    def _load_ignore_rules(self, source: Object | None) -> Ignored:
+        ignore_text = str(source.get("spec", "ignore", default="")) if source else ""
+        if ignore_text not in self._ignore_rules:
+            self._ignore_rules[ignore_text] = sourceignore.ignored(self._files, ignore_text)
+        return self._ignore_rules[ignore_text]
 
-    def _pushed(self, source: Object | None, kind: str) -> Delivery:
+    def _build_pushed_source(self, source: Object | None, kind: str) -> Delivery:
         """Approximate an OCI artifact or bucket, whose real content was chosen when it was pushed."""
-        return Delivery(self._files, None if kind == "OCIRepository" else self._ignored(source), sure=False)
-
-    def _repository(self, source: Object | None, name: str) -> Delivery:
-        ignored = self._ignored(source)
-        whole = Delivery(self._files, ignored, open=tuple(self._files.refused), sure=name == SYSTEM)
-        if source is None:
-            return whole
-        whole = replace(whole, sure=self._follows_the_checkout(source))
-        sparse = tuple(
-            str(each).removeprefix("./") for each in source.get("spec", "sparseCheckout", default=[])
+        return Delivery(
+            self._files, None if kind == "OCIRepository" else self._load_ignore_rules(source), sure=False
         )
-        if any("${" in each for each in sparse):
-            whole = replace(whole, sure=False)
+
+    def _build_git_source(self, source: Object | None, name: str) -> Delivery:
+        ignored = self._load_ignore_rules(source)
+        delivery = Delivery(self._files, ignored, open=tuple(self._files.refused), sure=name == SYSTEM)
+        if source is None:
+            return delivery
+        delivery = replace(delivery, sure=self._follows_the_checkout(source))
+        sparse = tuple(
+            str(path).removeprefix("./") for path in source.get("spec", "sparseCheckout", default=[])
+        )
+        if any("${" in path for path in sparse):
+            delivery = replace(delivery, sure=False)
         elif sparse:
-            everything = replace(whole, ignored=None)
+            unfiltered = replace(delivery, ignored=None)
             defects = tuple(
                 Undelivered(
-                    source.at("spec", "sparseCheckout", at),
+                    source.at("spec", "sparseCheckout", index),
                     str(source),
                     f"its sparseCheckout names {folder}, which the repository lacks, so it delivers nothing",
                 )
-                for at, folder in enumerate(sparse)
-                if everything.lacks(join("", folder))
+                for index, folder in enumerate(sparse)
+                if unfiltered.lacks(join("", folder))
             )
             # A .sourceignore that is not checked out has no effect.
             checked_out = Files(
                 self._files.root, tuple(name for name in self._files.names if name.startswith(sparse))
             )
             rules = sourceignore.ignored(checked_out, str(source.get("spec", "ignore", default="")))
-            whole = replace(
-                whole, ignored=lambda name: not name.startswith(sparse) or rules(name), defects=defects
+            delivery = replace(
+                delivery, ignored=lambda name: not name.startswith(sparse) or rules(name), defects=defects
             )
-        return self._with_includes(whole, source) if source.get("spec", "include") else whole
+        return self._with_includes(delivery, source) if source.get("spec", "include") else delivery
 
     def _follows_the_checkout(self, source: Object) -> bool:
         """Whether a source tracks the root's branch. A tag or another branch may have different files."""
@@ -211,80 +219,88 @@ class Deliveries:
         return branch is not None and (source.name == SYSTEM or branch in followed)
 
     def _with_includes(self, own: Delivery, source: Object) -> Delivery:
-        copies, opened, defects, sure = dict(own.files), list(own.open), list(own.defects), own.sure
-        for at, include in enumerate(maps(source.get("spec", "include"))):
+        copies, external_folders, defects, sure = dict(own.files), list(own.open), list(own.defects), own.sure
+        for index, include in enumerate(maps(source.get("spec", "include"))):
             name = str(get(include, "repository", "name"))
             other = self.of({"kind": GIT, "name": name}, source) or self._external
             origin = join("", str(include.get("fromPath") or "").lstrip("/"))
             target = join("", str(include.get("toPath") or name).lstrip("/"))
             if other.is_open(origin) or not other.sure:
-                opened.append(target)
+                external_folders.append(target)
             elif other.lacks(origin):
-                found = f"it includes {origin}, which {GIT} {name} does not deliver"
-                defects.append(Undelivered(source.at("spec", "include", at), str(source), found))
+                message = f"it includes {origin}, which {GIT} {name} does not deliver"
+                defects.append(Undelivered(source.at("spec", "include", index), str(source), message))
             sure &= "${" not in origin + target
             for path, file in other.files.items() if other.sure else ():
                 copy = join(target, path[len(origin) :].lstrip("/"))
-                if within(path, origin) and not self._ignored(source)(copy):
+                if within(path, origin) and not self._load_ignore_rules(source)(copy):
                     copies[copy] = file
-        return Delivery(self._files, None, copies, tuple(opened), sure=sure, defects=tuple(defects))
+        return Delivery(self._files, None, copies, tuple(external_folders), sure=sure, defects=tuple(defects))
 
     def _artifacts_of(self, generator: Object) -> dict[str, _Artifact]:
         if id(generator) not in self._artifacts:
             self._artifacts[id(generator)] = {}
             alias, _, pattern = str(generator.get("spec", "pathPattern", default="")).partition("/")
             values = (
-                list(copying.captures(pattern, self._aliased(generator, alias).folders)) if alias else [{}]
+                list(copying.captures(pattern, self._resolve_alias(generator, alias).folders))
+                if alias
+                else [{}]
             )
             count = len(generator.get("spec", "artifacts", default=[]))
-            every = (_Artifact(generator, index, each) for index in range(count) for each in values)
-            self._artifacts[id(generator)] = {artifact.name: artifact for artifact in every}
+            artifacts = (
+                _Artifact(generator, index, captures) for index in range(count) for captures in values
+            )
+            self._artifacts[id(generator)] = {artifact.name: artifact for artifact in artifacts}
         return self._artifacts[id(generator)]
 
-    def _aliased(self, generator: Object, alias: str) -> Delivery:
+    def _resolve_alias(self, generator: Object, alias: str) -> Delivery:
         """The source that "@alias" stands for."""
         for reference in maps(generator.get("spec", "sources")):
             if f"@{reference.get('alias')}" == alias:
-                found = self.of(reference, generator) or self._external
-                if self._prefix and found.copies is None:
-                    below = {path: file for path, file in found.files.items() if within(path, self._prefix)}
+                delivery = self.of(reference, generator) or self._external
+                if self._prefix and delivery.copies is None:
+                    below = {
+                        path: file for path, file in delivery.files.items() if within(path, self._prefix)
+                    }
                     return replace(
-                        found, copies={path[len(self._prefix) + 1 :]: below[path] for path in below}
+                        delivery, copies={path[len(self._prefix) + 1 :]: below[path] for path in below}
                     )
-                return found
+                return delivery
         return Delivery(self._files, copies={})
 
-    def _artifact(self, artifact: _Artifact) -> Delivery:
+    def _get_artifact(self, artifact: _Artifact) -> Delivery:
         key = id(artifact.generator), artifact.name
         if key not in self._cache:
             self._cache[key] = self._external  # stops recursive copies
-            self._cache[key] = self._copied(artifact)
+            self._cache[key] = self._apply_copies(artifact)
         return self._cache[key]
 
-    def _copied(self, artifact: _Artifact) -> Delivery:
+    def _apply_copies(self, artifact: _Artifact) -> Delivery:
         generator, steps = artifact.generator, ("spec", "artifacts", artifact.index, "copy")
         copies: dict[str, str] = {}
-        opened: list[str] = []
+        external_folders: list[str] = []
         merged: set[str] = set()
         defects: list[Undelivered] = []
         sure = True
-        for at, copy in enumerate(maps(generator.get(*steps))):
+        for index, copy in enumerate(maps(generator.get(*steps))):
             origin = copying.filled(copy.get("from"), artifact.values)
             alias, _, pattern = origin.partition("/")
             to = copying.filled(copy.get("to"), artifact.values).partition("/")[2].lstrip("/")
-            source, top = self._aliased(generator, alias), copying.base(pattern)
+            source, top = self._resolve_alias(generator, alias), copying.base(pattern)
             if "${" in origin + to or copy.get("strategy") == "Extract":
-                opened.append("" if "${" in to else join("", to))
+                external_folders.append("" if "${" in to else join("", to))
                 continue
             sure &= source.sure
-            excluded = [copying.filled(each, artifact.values) for each in get(copy, "exclude", default=[])]
-            found = copying.copied(source.files, pattern, to, excluded, copies)
+            excluded = [
+                copying.filled(exclusion, artifact.values) for exclusion in get(copy, "exclude", default=[])
+            ]
+            planned_copies = copying.copied(source.files, pattern, to, excluded, copies)
             if source.is_open(top):
-                opened.append(join("", to))
-            elif found is None and source.sure:
-                why = f"its artifact {artifact.name} copies {origin}, where its source delivers nothing"
-                defects.append(Undelivered(generator.at(*steps, at, "from"), str(generator), why))
-            for path, name in (found or {}).items():
+                external_folders.append(join("", to))
+            elif planned_copies is None and source.sure:
+                message = f"its artifact {artifact.name} copies {origin}, where its source delivers nothing"
+                defects.append(Undelivered(generator.at(*steps, index, "from"), str(generator), message))
+            for path, name in (planned_copies or {}).items():
                 if path in copies and copy.get("strategy") == "Merge":
                     merged.add(path)
                 elif base_of(path):
@@ -292,7 +308,9 @@ class Deliveries:
         # Flux's default ignore rules apply when the artifact is packed.
         unpacked = sourceignore.ignored(Files(self._files.root, ()))
         packed = {path: file for path, file in copies.items() if not unpacked(path)}
-        return Delivery(self._files, None, packed, tuple(opened), frozenset(merged), sure, tuple(defects))
+        return Delivery(
+            self._files, None, packed, tuple(external_folders), frozenset(merged), sure, tuple(defects)
+        )
 
 
 def _branch(source: Object) -> str | None:

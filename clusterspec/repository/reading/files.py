@@ -19,7 +19,14 @@ SKIPPED = frozenset({".git", ".terraform", ".venv", "__pycache__", "node_modules
 """Folders with generated or downloaded files."""
 LARGEST = limits.LARGEST_MANIFEST
 _GIT_SECONDS = 60
-_READ = {".yaml": "yaml", ".yml": "yaml", ".tf": "hcl", ".tofu": "hcl", ".sh": "shell", ".bash": "shell"}
+_KIND_BY_SUFFIX = {
+    ".yaml": "yaml",
+    ".yml": "yaml",
+    ".tf": "hcl",
+    ".tofu": "hcl",
+    ".sh": "shell",
+    ".bash": "shell",
+}
 
 
 @dataclass(frozen=True)
@@ -90,8 +97,8 @@ class Files:
     def text(self, name: str, limit: int = LARGEST) -> str:
         """The text of a file. Raises ``OSError``, ``limits.Beyond``, ``UnicodeDecodeError``."""
         data = self.data(name, limit)
-        wide = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-        return data.decode("utf-16" if wide else "utf-8-sig").replace("\r\n", "\n")
+        is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+        return data.decode("utf-16" if is_utf16 else "utf-8-sig").replace("\r\n", "\n")
 
     def glance(self, name: str) -> str | None:
         """Return a file's text with undecodable bytes replaced, or None if it cannot be read."""
@@ -110,12 +117,12 @@ class Files:
 
     def failure(self, name: str, kind: str, error: Exception) -> Unread:
         """Convert an error from ``data`` or ``text`` to an ``Unread`` record."""
-        why = str(error)
+        reason = str(error)
         if isinstance(error, OSError):
-            why = f"it cannot be opened: {error.strerror}"
+            reason = f"it cannot be opened: {error.strerror}"
         elif isinstance(error, UnicodeDecodeError):
-            why = f"it is not text in UTF-8, from byte {error.start} on"
-        return Unread(Place(name), kind, why, text=self.glance(name))
+            reason = f"it is not text in UTF-8, from byte {error.start} on"
+        return Unread(Place(name), kind, reason, text=self.glance(name))
 
 
 def discover(root: Path, known: Iterable[str] = ()) -> Files:
@@ -126,7 +133,8 @@ def discover(root: Path, known: Iterable[str] = ()) -> Files:
     names: list[str] = []
     links: list[str] = []
     for name in sorted(
-        {each.rstrip("/") for each in list(known) or _of_git(root) or _walked(root, refused)} - {""}
+        {entry.rstrip("/") for entry in list(known) or _list_git_files(root) or _walk_files(root, refused)}
+        - {""}
     ):
         if not SKIPPED.isdisjoint(name.split("/")[:-1]):
             continue
@@ -140,18 +148,20 @@ def discover(root: Path, known: Iterable[str] = ()) -> Files:
             continue
         if stat.S_ISREG(mode):
             names.append(name)
-        elif stat.S_ISLNK(mode) and _leads_inside(root, path):
+        elif stat.S_ISLNK(mode) and _is_internal_link(root, path):
             links.append(name)
         elif stat.S_ISDIR(mode):
-            why = "it is another Git repository, which is judged by itself"
-            refused[name] = Unread(Place(name), "rendered", why, text=name, elsewhere=True)
-        elif kind := _READ.get(path.suffix.lower()):
-            why = "it is a link to nothing in the repository" if stat.S_ISLNK(mode) else "it is no plain file"
-            refused[name] = Unread(Place(name), kind, why)
+            reason = "it is another Git repository, which is judged by itself"
+            refused[name] = Unread(Place(name), "rendered", reason, text=name, elsewhere=True)
+        elif kind := _KIND_BY_SUFFIX.get(path.suffix.lower()):
+            reason = (
+                "it is a link to nothing in the repository" if stat.S_ISLNK(mode) else "it is no plain file"
+            )
+            refused[name] = Unread(Place(name), kind, reason)
     return Files(root, tuple(names), tuple(links), refused)
 
 
-def _of_git(root: Path) -> list[str]:
+def _list_git_files(root: Path) -> list[str]:
     """The files that Git does not ignore; none without Git or outside a checkout."""
     # Disable fsmonitor, which would run a program named in the checkout's configuration.
     git = [
@@ -167,28 +177,28 @@ def _of_git(root: Path) -> list[str]:
     # In a Git hook, these point to the index of the new commit, perhaps of another repository.
     environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             git, cwd=root, env=environment, capture_output=True, check=False, timeout=_GIT_SECONDS
         )
     except (OSError, subprocess.TimeoutExpired):
         return []
-    return os.fsdecode(done.stdout).split("\0") if done.returncode == 0 and done.stdout else []
+    return os.fsdecode(process.stdout).split("\0") if process.returncode == 0 and process.stdout else []
 
 
-def _walked(root: Path, refused: dict[str, Unread]) -> Iterator[str]:
+def _walk_files(root: Path, refused: dict[str, Unread]) -> Iterator[str]:
     def closed(error: OSError) -> None:
         name = Path(error.filename).relative_to(root).as_posix()
         refused[name] = Unread(Place(name), "yaml", f"it cannot be opened: {error.strerror}")
 
-    for folder, inner, files in os.walk(root, onerror=closed):
+    for folder, subfolders, files in os.walk(root, onerror=closed):
         if "pyvenv.cfg" in files:
-            inner.clear()
+            subfolders.clear()
             continue
-        inner[:] = [each for each in inner if each not in SKIPPED]
-        linked = (each for each in inner if Path(folder, each).is_symlink())
+        subfolders[:] = [entry for entry in subfolders if entry not in SKIPPED]
+        linked = (entry for entry in subfolders if Path(folder, entry).is_symlink())
         yield from (Path(folder, name).relative_to(root).as_posix() for name in (*files, *linked))
 
 
-def _leads_inside(root: Path, link: Path) -> bool:
+def _is_internal_link(root: Path, link: Path) -> bool:
     target = Path(os.path.realpath(link))
     return os.path.exists(target) and target.is_relative_to(root.resolve())  # noqa: PTH110 - never raises

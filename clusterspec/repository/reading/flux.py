@@ -89,45 +89,48 @@ class Cluster:
     @cached_property
     def by_key(self) -> Mapping[tuple[str, str], FluxKustomization]:
         """The Kustomizations by namespace and name."""
-        return {each.key: each for each in self.kustomizations}
+        return {member.key: member for member in self.kustomizations}
 
     def kinds(self, *kinds: str) -> tuple[Object, ...]:
         """The objects of these kinds."""
-        return tuple(each for each in self.objects if each.kind in kinds)
+        return tuple(obj for obj in self.objects if obj.kind in kinds)
 
 
-def is_kustomization(one: Object) -> bool:
+def is_kustomization(obj: Object) -> bool:
     """Whether an object is a Flux Kustomization, as opposed to a kustomization.yaml."""
-    return one.kind == "Kustomization" and one.group == GROUP
+    return obj.kind == "Kustomization" and obj.group == GROUP
 
 
-def kustomization(one: Object, path: str | None, *, rooted: bool) -> FluxKustomization:
+def kustomization(obj: Object, path: str | None, *, rooted: bool) -> FluxKustomization:
     """Parse an object into a ``FluxKustomization``."""
-    source = one.get("spec", "sourceRef", default={})
+    source = obj.get("spec", "sourceRef", default={})
     return FluxKustomization(
-        object=one,
+        object=obj,
         path=path,
-        source=_reference(one, source, "spec", "sourceRef") if source else None,
-        depends_on=_references(one, "dependsOn", "Kustomization"),
-        health_checks=_references(one, "healthChecks", ""),
-        timeout=parse_go(one.get("spec", "timeout")),
-        interval=parse_go(one.get("spec", "interval")),
-        wait=one.get("spec", "wait") is True,
-        target_namespace=str(one.get("spec", "targetNamespace", default="")),
+        source=_parse_reference(obj, source, "spec", "sourceRef") if source else None,
+        depends_on=_parse_references(obj, "dependsOn", "Kustomization"),
+        health_checks=_parse_references(obj, "healthChecks", ""),
+        timeout=parse_go(obj.get("spec", "timeout")),
+        interval=parse_go(obj.get("spec", "interval")),
+        wait=obj.get("spec", "wait") is True,
+        target_namespace=str(obj.get("spec", "targetNamespace", default="")),
         rooted=rooted,
     )
 
 
-def _references(one: Object, key: str, kind: str) -> tuple[Reference, ...]:
-    listed = one.get("spec", key, default=[])
-    return tuple(_reference(one, each, "spec", key, at, kind=kind) for at, each in enumerate(maps(listed)))
+def _parse_references(obj: Object, key: str, kind: str) -> tuple[Reference, ...]:
+    entries = obj.get("spec", key, default=[])
+    return tuple(
+        _parse_reference(obj, entry, "spec", key, index, kind=kind)
+        for index, entry in enumerate(maps(entries))
+    )
 
 
-def _reference(one: Object, given: dict[str, Any], *path: str | int, kind: str = "") -> Reference:
+def _parse_reference(obj: Object, entry: dict[str, Any], *path: str | int, kind: str = "") -> Reference:
     return Reference(
-        kind=str(given.get("kind") or kind),
-        namespace=str(given.get("namespace") or one.namespace),
-        name=str(given.get("name", "")),
-        place=one.at(*path),
-        api_version=str(get(given, "apiVersion", default="")),
+        kind=str(entry.get("kind") or kind),
+        namespace=str(entry.get("namespace") or obj.namespace),
+        name=str(entry.get("name", "")),
+        place=obj.at(*path),
+        api_version=str(get(entry, "apiVersion", default="")),
     )

@@ -47,7 +47,7 @@ class Block:
 
     def inner(self, kind: str) -> tuple[Block, ...]:
         """Return the direct child blocks of this kind."""
-        return tuple(each for each in self.blocks if each.kind == kind)
+        return tuple(child for child in self.blocks if child.kind == kind)
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,19 +73,19 @@ def read(files: Files) -> Terraform:
             unread.append(files.failure(name, "hcl", error))
             continue
         if root.has_error:
-            why = "it is not HCL from here on"
-            unread.append(Unread(Place(name, _broken(root)), "hcl", why, source.decode()))
+            reason = "it is not HCL from here on"
+            unread.append(Unread(Place(name, _find_error_line(root)), "hcl", reason, source.decode()))
         folder = folders.setdefault(folder_of(name), Folder(folder_of(name), folders))
         if name.endswith(".tfvars"):
             folder.given.update({key: Piece(node, folder) for key, node in _attributes(_body(root))})
             continue
         roots.append((name, folder, root))
         with _within_limits(files, name, folders, unread):
-            _declare(folder, root)
+            _record_declarations(folder, root)
     blocks: list[Block] = []
     for name, folder, root in roots:
         with _within_limits(files, name, folders, unread):
-            blocks += _blocks(name, folder, _body(root), 0)
+            blocks += _parse_blocks(name, folder, _body(root), 0)
     return Terraform(tuple(blocks), tuple(unread))
 
 
@@ -93,8 +93,8 @@ def read(files: Files) -> Terraform:
 def _within_limits(
     files: Files, name: str, folders: dict[str, Folder], unread: list[Unread]
 ) -> Generator[None]:
-    for each in folders.values():
-        each.steps = 0
+    for folder in folders.values():
+        folder.steps = 0
     try:
         yield
     except RecursionError:
@@ -103,20 +103,20 @@ def _within_limits(
         unread.append(files.failure(name, "hcl", error))
 
 
-def _broken(node: Node) -> int:
+def _find_error_line(node: Node) -> int:
     """The line of the first syntax error."""
     while not (node.is_error or node.is_missing):
-        inner = next((each for each in node.children if each.has_error or each.is_missing), None)
+        inner = next((child for child in node.children if child.has_error or child.is_missing), None)
         if inner is None:
             break
         node = inner
     return node.start_point.row + 1
 
 
-def _declare(folder: Folder, root: Node) -> None:
+def _record_declarations(folder: Folder, root: Node) -> None:
     """Record the variables, locals and module calls of a file."""
-    for block in _of_type(_body(root), "block"):
-        kind, labels, body = _taken_apart(block)
+    for block in _children_of_type(_body(root), "block"):
+        kind, labels, body = _split_block(block)
         attributes = dict(_attributes(body))
         if kind == "locals":
             folder.local.update({key: Piece(node, folder) for key, node in attributes.items()})
@@ -127,37 +127,46 @@ def _declare(folder: Folder, root: Node) -> None:
             folder.call(str(source), {key: Piece(node, folder) for key, node in attributes.items()})
 
 
-def _blocks(file: str, folder: Folder, body: Node | None, depth: int) -> Iterator[Block]:
+def _parse_blocks(file: str, folder: Folder, body: Node | None, depth: int) -> Iterator[Block]:
     if depth > limits.DEEPEST:
         raise limits.Beyond("it is nested too deeply")
-    for block in _of_type(body, "block"):
-        kind, labels, inner = _taken_apart(block)
-        found = Map(block.start_point.row + 1)
+    for block in _children_of_type(body, "block"):
+        kind, labels, inner = _split_block(block)
+        attributes = Map(block.start_point.row + 1)
         for key, node in _attributes(inner):
-            found[key] = value_of(node, folder)
-            found.lines[key] = (node.parent or node).start_point.row + 1
-        yield Block(kind, labels, file, found.line, found, tuple(_blocks(file, folder, inner, depth + 1)))
+            attributes[key] = value_of(node, folder)
+            attributes.lines[key] = (node.parent or node).start_point.row + 1
+        yield Block(
+            kind,
+            labels,
+            file,
+            attributes.line,
+            attributes,
+            tuple(_parse_blocks(file, folder, inner, depth + 1)),
+        )
 
 
-def _taken_apart(block: Node) -> tuple[str, tuple[str, ...], Node | None]:
+def _split_block(block: Node) -> tuple[str, tuple[str, ...], Node | None]:
     """The kind of a block, its labels and its body."""
-    words = [text_of(each).strip('"') for each in block.children if each.type in ("identifier", "string_lit")]
+    words = [
+        text_of(child).strip('"') for child in block.children if child.type in ("identifier", "string_lit")
+    ]
     return words[0] if words else "", tuple(words[1:]), _body(block)
 
 
 def _body(node: Node) -> Node | None:
-    return next((each for each in node.children if each.type == "body"), None)
+    return next((child for child in node.children if child.type == "body"), None)
 
 
 def _attributes(body: Node | None) -> Iterator[tuple[str, Node]]:
-    for attribute in _of_type(body, "attribute"):
-        named = [each for each in attribute.children if each.is_named]
-        if len(named) > 1:
-            yield text_of(named[0]), named[-1]
+    for attribute in _children_of_type(body, "attribute"):
+        children = [child for child in attribute.children if child.is_named]
+        if len(children) > 1:
+            yield text_of(children[0]), children[-1]
 
 
-def _of_type(node: Node | None, kind: str) -> Iterator[Node]:
-    return (each for each in (node.children if node is not None else ()) if each.type == kind)
+def _children_of_type(node: Node | None, kind: str) -> Iterator[Node]:
+    return (child for child in (node.children if node is not None else ()) if child.type == kind)
 
 
 def all_blocks(blocks: tuple[Block, ...]) -> Iterator[Block]:
