@@ -1,4 +1,4 @@
-"""A repository as it was read: everything that rules may ask."""
+"""The parsed and rendered content of a repository, which is the input of every rule."""
 
 from __future__ import annotations
 
@@ -24,18 +24,22 @@ T = TypeVar("T")
 
 @dataclass(frozen=True)
 class Repository:
-    """Everything that was read.
+    """The parsed and rendered content of a repository.
 
-    ``documents`` are all YAML documents as written, but for definitions of kinds (they are schema, and long).
-    ``objects`` are those of Kubernetes as they reach a cluster, of all clusters; ``written`` those as written, rendered
-    or not. ``clusters`` are what Flux is rooted in: rules about one cluster go through them, because a repository may
-    describe several. ``renders`` are all results of Kustomize, those of folders that Flux does not know included.
-
-    ``unused`` and ``unused_releases`` lie beside what Flux and Argo CD apply. ``foreign`` are the sources of
-    Applications in other repositories, ``addresses`` those of this one. ``synced`` is what each source of an
-    Application yields. ``earlier`` is the same repository before a change, if it is compared with one. ``provided``
-    are patterns of the objects that, as its owner says, get into the cluster by other means. ``supplies`` tell
-    what the sources of each cluster deliver.
+    Attributes:
+        documents: All YAML documents as written, except CRDs, which are long and mostly schema.
+        written: All Kubernetes objects as written, before rendering.
+        renders: All Kustomize results, including folders that Flux does not apply.
+        clusters: One entry per Flux root. A repository may describe several clusters.
+        objects: The rendered objects of all clusters.
+        unused: Objects that neither Flux nor Argo CD applies.
+        unused_releases: Helm releases that neither Flux nor Argo CD applies.
+        foreign: Argo CD sources that point to other repositories.
+        addresses: The URLs of this repository.
+        synced: The output of each Argo CD source.
+        supplies: The Flux source artifacts of each cluster.
+        earlier: The same repository before a change, when comparing with an earlier commit.
+        provided: Glob patterns of objects that the owner declares are created by other means.
     """
 
     root: Path
@@ -64,7 +68,7 @@ class Repository:
     _once: dict[str, Any] = field(default_factory=dict[str, Any], compare=False, repr=False)
 
     def once(self, name: str, make: Callable[[], T]) -> T:
-        """What ``make`` returns, made once for this repository: what several rules want to go through."""
+        """Compute a value once per repository and cache it under ``name``, so that rules can share it."""
         if name not in self._once:
             self._once[name] = make()
         return self._once[name]

@@ -29,7 +29,7 @@ _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", '"': '"', "\\": "\\"}
 
 @dataclass(frozen=True, slots=True)
 class Piece:
-    """An unevaluated expression, and the folder of its names."""
+    """An unevaluated expression, and the module in which its names are resolved."""
 
     node: Node
     folder: Folder
@@ -37,7 +37,7 @@ class Piece:
 
 @dataclass(slots=True)
 class Folder:
-    """The names of a Terraform module. ``given``: from ``.tfvars`` files."""
+    """The variables and locals of a Terraform module. ``given`` holds the values from ``.tfvars`` files."""
 
     path: str
     others: Mapping[str, Folder]
@@ -66,7 +66,7 @@ class Folder:
 
 
 def text_of(node: Node) -> str:
-    """The text of a piece of the file."""
+    """Return the source text of a syntax node."""
     return (node.text or b"").decode("utf-8", "replace")
 
 
@@ -79,7 +79,7 @@ def value_of(node: Node, folder: Folder) -> Any:
 _UNKNOWN = object()
 
 
-def _value(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, PLR0912 - one answer for each kind of expression
+def _value(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, PLR0912 - one case for each kind of expression
     folder.steps += 1
     if folder.steps > limits.MOST_STEPS:
         raise limits.Beyond(f"its expressions take more than the limit of {limits.MOST_STEPS:,} steps")
@@ -148,7 +148,7 @@ def _object(node: Node, folder: Folder) -> Map:
 
 
 def _key(node: Node, folder: Folder) -> str:
-    """The key of an object: a bare word is no variable."""
+    """Evaluate an object key. A bare word is a literal, not a variable."""
     text = text_of(node)
     if re.fullmatch(r"[\w-]+", text):
         return text
@@ -196,7 +196,7 @@ def _names(named: list[Node], folder: Folder) -> Iterator[str | int]:
 
 
 def _conditional(named: list[Node], folder: Folder) -> Any:
-    if len(named) != 3:  # noqa: PLR2004 - the question and two answers
+    if len(named) != 3:  # noqa: PLR2004 - a condition and two branches
         return _UNKNOWN
     question = _value(named[0], folder)
     if not isinstance(question, bool):
@@ -228,7 +228,7 @@ def _call(named: list[Node], folder: Folder) -> Any:
 
 
 def _template(node: Node, folder: Folder) -> Any:
-    """A text with interpolated values; an ``Expression`` if one of them is unknown."""
+    """Evaluate a string template. Return an ``Expression`` if an interpolated value is unknown."""
     whole, begin = node.text or b"", node.start_byte
     known, parts, at = True, list[str](), 0
     for hole in (

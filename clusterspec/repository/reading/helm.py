@@ -1,4 +1,4 @@
-"""Helm: charts in the repository, and releases. Charts from elsewhere are never fetched."""
+"""Models of local Helm charts and of releases. Remote charts are never fetched."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class Chart:
 
 @dataclass(frozen=True, slots=True)
 class Layer:
-    """Values from one place. ``at`` gives the place of a path in them."""
+    """Helm values from one source. ``at`` returns the file and line of a value, given its path."""
 
     values: Map
     at: Callable[..., Place]
@@ -32,12 +32,12 @@ class Layer:
 
 @dataclass(frozen=True, slots=True)
 class HelmRelease:
-    """A release: a HelmRelease of Flux, or a chart that Argo CD, Kustomize or another chart asks for.
+    """A Flux HelmRelease, or a chart that Argo CD, Kustomize or another chart installs.
 
-    ``chart`` is the chart's name, or its folder when it comes from a Git source; ``version`` is "" when none is
-    asked for, and ``place`` is where it stands or is missing. ``values`` are its ``layers``, merged. ``local`` is the
-    chart if it lies in this repository, and ``rendered`` then its objects, unless Helm failed. ``release_name`` and
-    ``namespace`` are where its objects will be.
+    ``chart`` is the chart name, or its folder for a Git source. ``version`` is "" if unspecified, and ``place`` is
+    where the version is or should be set. ``values`` is the result of merging ``layers``. For a chart in this
+    repository, ``local`` is the chart and ``rendered`` its objects, unless Helm failed. ``release_name`` and
+    ``namespace`` identify the installed release.
     """
 
     object: Object
@@ -56,7 +56,7 @@ class HelmRelease:
         return str(self.object)
 
     def at(self, *path: str | int) -> Place:
-        """The place of a value: in the last layer that has it, else in the last one."""
+        """Return the file and line of a value in the last layer that sets it, or else in the last layer."""
         having = [each for each in self.layers if get(each.values, *path, default=_ABSENT) is not _ABSENT]
         return (having or self.layers)[-1].at(*path) if self.layers else self.place
 
@@ -74,7 +74,7 @@ def merge(under: Mapping[str, Any], over: Mapping[str, Any]) -> Map:
 
 
 def merged(layers: tuple[Layer, ...]) -> Map:
-    """The values of layers, each over those before it."""
+    """Merge the values of all layers. Later layers take precedence."""
     values = Map()
     for each in layers:
         values = merge(values, each.values)

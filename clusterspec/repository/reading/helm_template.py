@@ -1,4 +1,4 @@
-"""The charts of the repository, rendered by Helm without the dependencies that it would have to fetch."""
+"""Render local charts with ``helm template``, omitting dependencies that Helm would have to download."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from clusterspec.repository.values import Object, Place, Unread, get, maps
 
 _SOURCE = re.compile(r"^# Source: [^/\n]+/(.+)$", re.MULTILINE)
 _LEFT_OUT = {CHART, "Chart.lock", "requirements.lock", "requirements.yaml", "values.schema.json"}
-"""They name other charts, or schemas, which Helm would fetch."""
+"""Files that are not staged, because they refer to charts or schemas that Helm would download."""
 _SYNTAX = re.compile(r"(?<!YAML )parse error (?:at|in) |cannot load values\.yaml")
 _WITH_THESE_VALUES = re.compile(r"YAML parse error|execution error|executing \"|error calling ")
 _OF_A_CLUSTER = re.compile(r"\blookup\s|\.Capabilities\b")
@@ -45,7 +45,7 @@ class Charts:
         self.used: set[str] = set()
 
     def rendered(self, releases: list[HelmRelease]) -> Iterator[HelmRelease]:
-        """The releases, those of a chart of the repository with their objects."""
+        """Yield the releases, with rendered objects for those that use a local chart."""
         asked = [self._ask(each, each.local) if each.local else None for each in releases]
         for release, answer in zip(releases, asked, strict=True):
             if release.local is None or answer is None:
@@ -90,7 +90,7 @@ class Charts:
         return runner.submit(render)
 
     def _inner(self, chart: Chart) -> dict[str, Chart]:
-        """The charts of the repository that a chart has or depends on, by their folder below ``charts``."""
+        """Return a chart's local subcharts and dependencies, keyed by their folder name under ``charts/``."""
         below = join(chart.folder, "charts")
         found = {
             base_of(folder): each
@@ -172,7 +172,7 @@ class Charts:
         return None
 
     def _has_all_inputs(self, release: HelmRelease, chart: Chart, text: str) -> bool:
-        """Whether Helm has got here what a controller gives it: all values and dependencies, and no cluster."""
+        """Whether this render matches a controller's: it has all values and dependencies, and needs no cluster."""
         by = release.object
         return not (
             by.kind == "Chart"

@@ -1,4 +1,4 @@
-"""What Git knows of a file's past. No filter or hook runs, and nothing is fetched."""
+"""Query the Git history of a file without running filters or hooks, and without fetching."""
 
 from __future__ import annotations
 
@@ -11,8 +11,9 @@ _COMMITS_TO_SETTLE = 10
 
 
 def git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
-    """What Git prints; None if it fails. Raises ``OSError``, ``subprocess.TimeoutExpired``."""
-    # In a Git hook, these point to the index of the new commit. A partial clone would fetch what it lacks.
+    """Return Git's output, or None if it fails. Raises ``OSError``, ``subprocess.TimeoutExpired``."""
+    # Inside a Git hook, the GIT_* variables point to the new commit's index. Protocols are disabled because a partial
+    # clone would fetch missing objects.
     environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
     environment |= {"GIT_ALLOW_PROTOCOL": "none", "GIT_OPTIONAL_LOCKS": "0"}
     command = ["git", "--literal-pathspecs", "-c", "core.fsmonitor=false", *arguments]
@@ -29,9 +30,9 @@ def git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
 
 
 def is_settled(root: Path, file: str) -> bool:
-    """Whether the owner has gone on to other work since a file last changed.
+    """Whether at least ``_COMMITS_TO_SETTLE`` commits have been made since a file last changed.
 
-    A shallow clone cannot tell. It says yes, so that it reports nothing which a whole clone would not.
+    A shallow clone cannot tell and returns True, so that it never reports more than a full clone.
     """
 
     def line(*arguments: str) -> str:

@@ -1,4 +1,4 @@
-"""Documents → objects of Kubernetes, as they are written."""
+"""Convert YAML documents to Kubernetes objects, without rendering them."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from clusterspec.repository.values import Document, Map, Object, get, maps
 
 _NAMESPACED = frozenset({"ClusterServiceVersion"})
-"""Kinds that sound as if they belonged to the whole cluster, and do not."""
+"""Namespaced kinds whose name suggests that they are cluster-scoped."""
 _WHOLE = re.compile(r"Cluster[A-Z]")
 _CLUSTER_SCOPED = frozenset(
     {
@@ -33,15 +33,15 @@ _CLUSTER_SCOPED = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class Scopes:
-    """Which kinds belong to the whole cluster: those of Kubernetes, and those whose definition is in the repository.
+    """Knows which kinds are cluster-scoped, from a built-in list and from the CRDs in the repository.
 
-    Kustomize writes a namespace into objects of kinds that it does not know, whatever they are.
+    Kustomize sets a namespace on every kind that it does not know, even a cluster-scoped one.
     """
 
     defined: Mapping[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
 
     def without_wrong(self, one: Object) -> Object:
-        """The object without a namespace that the cluster does not look at."""
+        """Return the object without its namespace if its kind is cluster-scoped."""
         if not one.namespace:
             return one
         scope = self.defined.get((one.group, one.kind))
@@ -54,7 +54,7 @@ def _sounds_like_all(kind: str) -> bool:
 
 
 def scopes(objects: Iterable[Object]) -> Scopes:
-    """What the definitions among the objects say."""
+    """Read the scope of each CRD among the objects."""
     return Scopes(
         {
             (str(one.get("spec", "group")), str(one.get("spec", "names", "kind"))): str(
@@ -67,7 +67,7 @@ def scopes(objects: Iterable[Object]) -> Scopes:
 
 
 def written(documents: Iterable[Document]) -> Iterator[Object]:
-    """The objects among the documents; those inside of a List each for themselves."""
+    """Yield the objects in the documents, with each item of a List as a separate object."""
     for document in documents:
         for body in bodies(document.body):
             yield of_body(body, Document(document.file, body.line, body))
@@ -84,7 +84,7 @@ def bodies(body: object) -> Iterator[Map]:
 
 
 def of_body(body: Map, source: Document | None) -> Object:
-    """The object with this body."""
+    """Build an ``Object`` from a parsed manifest."""
     return Object(
         api_version=str(body.get("apiVersion", "")),
         kind=str(body.get("kind", "")),

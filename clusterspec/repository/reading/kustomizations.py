@@ -1,7 +1,7 @@
-"""The kustomization files: what each refers to, and what of it must not reach Kustomize.
+"""Index kustomization files: which files each refers to, and which entries are unsafe to render.
 
-Kustomize would fetch an address, read any file of the machine and ask for plugins. Each such entry is taken out, and
-listed as unread.
+Kustomize would fetch URLs, read any file on the machine and run plugins. Such entries are removed and reported as
+unread.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ _FIELDS: Mapping[tuple[str, ...], str] = {
     **{(key, "*", "env"): DATA for key in _GENERATORS},
     ("openapi", "path"): DATA,
 }
-"""Where a kustomization names a file, in lower case: Kustomize takes its keys in any."""
+"""Kustomization fields that refer to files, in lower case because Kustomize ignores the case of keys."""
 _OF_PLUGINS = {"env", "envs", "files", "path", "paths", "targetfilepath"}
 _HELM = ("helmcharts", "helmchartinflationgenerator", "helmglobals")
 _REMOTE = re.compile(
@@ -42,7 +42,7 @@ _REMOTE = re.compile(
 )
 _SURELY_REMOTE = re.compile(r"[:@?]|^github\.com/", re.IGNORECASE)
 LOGIN = re.compile(r"(?<=://)[^/@]*@|[?&](?!ref=|version=)[^&]*")
-"""The parts of an address that may be a credential."""
+"""The parts of a URL that may contain credentials."""
 
 Steps = tuple[str | int, ...]
 Ignored = Callable[[str], bool]
@@ -59,7 +59,7 @@ class Entry:
 
 @dataclass(slots=True)
 class Own:
-    """One kustomization: its entries here, the steps to those that are taken out, and why they are."""
+    """One kustomization's local entries, the field paths of its removed entries, and the reasons for removal."""
 
     entries: list[Entry] = field(default_factory=list[Entry])
     dropped: list[Steps] = field(default_factory=list[Steps])
@@ -68,9 +68,9 @@ class Own:
 
 @dataclass(slots=True)
 class Reach:
-    """All that a render needs: its files by role, the folders of kustomizations, and what stops it.
+    """The inputs of a render: files by role, kustomization folders, and the first blocking problem.
 
-    ``withheld``: the problem is that the source does not deliver something.
+    ``withheld`` means that the problem is a file missing from the source artifact.
     """
 
     files: dict[str, str] = field(default_factory=dict[str, str])
@@ -105,7 +105,7 @@ class Index:
         return Index(files, chain.from_iterable(self.by_file.values()), self._unread.values())
 
     def in_the_repository(self, reach: Reach) -> Reach:
-        """A reach of this index, with the originals in place of copies."""
+        """Translate the artifact paths in a render's inputs back to repository paths."""
         if not self.files.copies:
             return reach
         files = {self.files.real(name): role for name, role in reach.files.items()}
@@ -113,7 +113,7 @@ class Index:
         return replace(reach, files=files, folders=folders)
 
     def tops(self) -> tuple[str, ...]:
-        """The folders that no other one refers to, without components, and then one of each circle."""
+        """Return the top-level folders: unreferenced ones except components, plus one from each reference cycle."""
         inner = {self.files.real(each.path) for own in self.own.values() for each in own.entries}
         whole = [folder for folder, each in self.documents.items() if each.body.get("kind") != "Component"]
         tops = [folder for folder in whole if folder not in inner]
@@ -125,7 +125,7 @@ class Index:
         return tuple(tops)
 
     def made_up(self, folder: str, ignored: Ignored | None = None) -> Iterator[str]:
-        """The resources that Flux takes from a folder without a kustomization: manifests, and folders that have one."""
+        """Yield the resources of the kustomization that Flux generates for a folder that has none."""
         whole: set[str] = set()
         for name in (*self.files.entries, *self.files.refused):
             if not within(name, folder) or not (name.endswith((".yaml", ".yml")) or base_of(name) in NAMES):
@@ -140,7 +140,7 @@ class Index:
                 yield inner[-1]
 
     def reach(self, folder: str, more: Iterable[str] = (), ignored: Ignored | None = None) -> Reach:
-        """What the render of a folder needs, with further folders; ``ignored`` tells what Flux does not get."""
+        """Return the inputs for rendering a folder and ``more`` folders. ``ignored`` tests for excluded files."""
         key = (folder, tuple(more), ignored)
         if key not in self._reached:
             self._reached[key] = self._reach(*key)
@@ -164,7 +164,7 @@ class Index:
                 path = self.files.real(entry.path)
             withheld = self._withheld(entry, path, ignored)
             if found.problem is None and (why := withheld or self._obstacle(entry, path)):
-                # Without the kustomization at its path, Flux would make one.
+                # If the kustomization at its own path is missing, Flux generates one.
                 found.withheld = bool(withheld) and entry.path != self.names.get(folder)
                 found.problem = entry.place, COPIES.sub("", why)
             if path in self.files or path in self._unread:
@@ -192,7 +192,7 @@ class Index:
         return f"{path} does not exist in the repository"
 
     def text(self, reach: Reach) -> str | None:
-        """The text of all that a render would have had; None if some of it cannot be had."""
+        """Return the combined text of a render's input files, or None if any is unreadable."""
         texts = [self.files.glance(name) if name in self.files else None for name in reach.files]
         return None if None in texts else "\n".join(filter(None, texts))
 
@@ -212,7 +212,7 @@ class Index:
         return own
 
     def _entry(self, own: Own, folder: str, said: str, role: str, place: Place) -> Unread | None:
-        """Record an entry; return why it is taken out."""
+        """Record an entry, or return the reason why it must be removed."""
         inline = "\n" in said or said.lstrip().startswith("{")
         if inline and role == PLUGIN:
             return self._plugin(own, folder, _bodies(said), place)
@@ -252,7 +252,7 @@ class Index:
         return None
 
     def harmless(self, folder: str) -> dict[str, Any] | None:
-        """The kustomization without what is taken out; None if it can stay as it is."""
+        """Return the kustomization without its unsafe entries, or None if it needs no change."""
         if folder not in self.documents:
             return None
         dropped = self.own[folder].dropped
@@ -266,11 +266,11 @@ class Index:
             del get(kept, *above)[last]
         if partial:
             self._aim_patches(folder, kept)
-        # Kustomize refuses a kustomization that says nothing.
+        # Kustomize rejects an empty kustomization.
         return {"buildMetadata": ["originAnnotations"], **kept}
 
     def _aim_patches(self, folder: str, kept: dict[str, Any]) -> None:
-        """Give each patch a target: without one, it fails if its object is among what was taken out."""
+        """Give each patch an explicit target. Without one, a patch fails if its object was removed."""
         older = kept.pop("patchesStrategicMerge", None)
         aimed: list[Any] = []
         for patch in (*(older if isinstance(older, list) else ()), *get(kept, "patches", default=[])):
@@ -307,12 +307,12 @@ def _charts(document: Document, key: str) -> Iterator[Unread]:
 
 
 def is_remote(entry: str) -> bool:
-    """Whether an entry of a kustomization looks like an address."""
+    """Whether an entry of a kustomization looks like a URL."""
     return bool(_REMOTE.search(entry[:2048]))
 
 
 def plain(value: Any) -> Any:
-    """The same as plain dictionaries and lists, which every writer of YAML takes."""
+    """Convert a value to built-in dicts and lists, which any YAML serializer accepts."""
     if isinstance(value, Mapping):
         return {str(key): plain(inner) for key, inner in value.items()}
     if isinstance(value, list):

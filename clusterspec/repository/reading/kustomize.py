@@ -1,8 +1,8 @@
-"""Kustomize: folders rendered by the real program, nothing fetched.
+"""Render folders with the real Kustomize binary, without network access.
 
-What a render needs is staged in a temporary folder of links, with harmless kustomizations. Every render has a small
-kustomization around the folder, which makes Kustomize annotate the origin of each object. The changes of a Flux
-Kustomization go into the folder's own, as Flux does it: into a twin of the folder, beside it.
+The inputs are staged as symlinks in a temporary folder, with sanitized kustomization files. Each folder is rendered
+through a wrapper kustomization that enables origin annotations. Like Flux, the renderer merges a Flux Kustomization's
+overrides into the folder's own kustomization; it does so in a sibling copy of the folder (the "twin").
 """
 
 from __future__ import annotations
@@ -38,10 +38,10 @@ __all__ = ["NAMES", "Render", "Rendered", "Renderer", "folder_of", "is_remote", 
 
 ORIGIN = "config.kubernetes.io/origin"
 COPY = "repository"
-"""The folder of the staged copy. The kustomizations around its folders are beside it."""
+"""The folder of the staged copy. The wrapper kustomizations are its siblings."""
 _TWIN = re.compile(r"\.flux-[0-9a-f]{12}\b")
 _QUOTED_VALUE = re.compile(r"(?:map\[|\[?patch: \"|literal sources? ?\[?|\{\"|`).*", re.DOTALL)
-"""Where a message goes on with the content of a file, which may be a secret."""
+"""Matches the part of an error message that quotes file content, which may be secret."""
 _LONGEST_MESSAGE = 300
 
 
@@ -55,7 +55,7 @@ class Render:
 
 @dataclass(frozen=True, slots=True)
 class Kustomizations:
-    """The kustomization files by folder, the folders that each refers to, and what they take from elsewhere."""
+    """The kustomization files by folder, the folders that each refers to, and their unread remote entries."""
 
     documents: Mapping[str, Document]
     refers: Mapping[str, frozenset[str]]
@@ -79,7 +79,7 @@ def find(documents: Iterable[Document]) -> Kustomizations:
 
 
 class Renderer:
-    """Renders folders of a repository in parallel, each once. Its context has the staged copy."""
+    """Renders folders in parallel and caches the results. Use as a context manager, which owns the staged copy."""
 
     def __init__(self, files: Files, known: Index | Kustomizations, within: Path | None = None) -> None:
         """within: the folder for the staged copy, by default the system's for temporary files."""
@@ -89,7 +89,7 @@ class Renderer:
         self.scratch = Path(self._folder.name).resolve()
         self._root = self.scratch / COPY
         self.runner = Runner(self.scratch)
-        self._asked: dict[str, Future[Rendered]] = {}
+        self._renders: dict[str, Future[Rendered]] = {}
         self._staged: set[str] = set()
 
     def __enter__(self) -> Self:
@@ -104,12 +104,12 @@ class Renderer:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        """End the programs, and remove the copy."""
+        """Stop the child processes and remove the staged copy."""
         self.runner.close()
         self._folder.cleanup()
 
     def of_artifact(self, known: Index) -> Self:
-        """A renderer of the copies in an artifact, within the context of this one."""
+        """Return a renderer for a source artifact that shares this renderer's staging folder."""
         other = copy.copy(self)
         other.known, other._files = known, known.files  # noqa: SLF001 - of its own class
         return other
@@ -119,7 +119,7 @@ class Renderer:
         return self.known.made_up(folder, sourceignore.ignored(self._files))
 
     def reach(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None = None) -> Reach:
-        """What the render of a folder needs."""
+        """Return the inputs needed to render a folder."""
         return self.known.reach(folder, self._components(folder, spec), ignored)
 
     def ask(
@@ -135,13 +135,13 @@ class Renderer:
             if name in self._files.copies or not self._files.copies:
                 self._stage(name)
         question = json.dumps(self._around(folder, spec or {}, ignored), ensure_ascii=False)
-        if question not in self._asked:
-            # Beside the copy, not in it: a kustomization at the root would contain the one that asks for it.
-            place = self.scratch / f"around-{len(self._asked)}"
+        if question not in self._renders:
+            # The wrapper must be outside the copy; otherwise a root kustomization would contain its own wrapper.
+            place = self.scratch / f"around-{len(self._renders)}"
             place.mkdir()
             (place / NAMES[0]).write_text(question, encoding="utf-8", errors="surrogateescape")
-            self._asked[question] = self.runner.submit(lambda: self._run(place))
-        return self._asked[question]
+            self._renders[question] = self.runner.submit(lambda: self._run(place))
+        return self._renders[question]
 
     def _stage(self, name: str) -> None:
         folder = self._files.real(folder_of(name))
@@ -169,7 +169,7 @@ class Renderer:
         ]
 
     def _around(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None) -> dict[str, Any]:
-        """The kustomization around a folder."""
+        """Build the wrapper kustomization for a folder."""
         around: dict[str, Any] = {"buildMetadata": ["originAnnotations"]}
         if folder not in self.known.names:
             around["resources"] = [f"../{COPY}/{each}" for each in self.known.made_up(folder, ignored)]
@@ -186,7 +186,7 @@ class Renderer:
         return around
 
     def _twin(self, folder: str, spec: Mapping[str, Any]) -> str:
-        """The staged folder with the changes of Flux, relative to the scratch folder."""
+        """Stage a folder with the Flux overrides applied, and return its path relative to the scratch folder."""
         staged = f"{COPY}/{folder}".rstrip("/")
         up = "../" * staged.count("/")
         components = [f"{up or f'../{COPY}/'}{each}" for each in self._components(folder, spec)]
@@ -209,7 +209,7 @@ class Renderer:
         return Rendered(error=self._said(done.error, place)) if done.error else done
 
     def _said(self, message: str, place: Path) -> str:
-        """The last cause in the program's message, with paths of the repository."""
+        """Extract the root cause from a Kustomize error, with paths relative to the repository."""
         lines = [line for line in message.splitlines() if line.strip() and not line.startswith("#")]
         message = re.sub(r"^[Ee]rror: ", "", COPIES.sub("", _TWIN.sub("", lines[0] if lines else "")))
         message = message.replace(f"{self._root}/", "").replace(str(self._root), ".")
@@ -225,7 +225,7 @@ class Renderer:
 
 
 def unquoted(message: str) -> str:
-    """A program's message up to where it quotes a file."""
+    """Truncate an error message before any quoted file content."""
     return _QUOTED_VALUE.sub("…", message)[:_LONGEST_MESSAGE]
 
 
@@ -236,12 +236,12 @@ def _write(place: Path, kustomization: Mapping[str, Any]) -> None:
 
 
 def _changed(own: dict[str, Any], spec: Mapping[str, Any], components: list[str]) -> dict[str, Any]:
-    """A kustomization with what a Flux Kustomization sets, appends and overrides in it."""
+    """Return a kustomization with the overrides from a Flux Kustomization's spec applied."""
     changed = dict(own)
     for ours, flux in (("namespace", "targetNamespace"), ("namePrefix",) * 2, ("nameSuffix",) * 2):
         if isinstance(spec.get(flux), str) and spec[flux]:
             changed[ours] = spec[flux]
-    # A patch of Flux has no path, which Kustomize would open or fetch.
+    # Flux patches are always inline. Drop `path`, which Kustomize would open or fetch.
     patches = [
         {key: plain(each[key]) for key in ("patch", "target") if key in each}
         for each in maps(spec.get("patches"))

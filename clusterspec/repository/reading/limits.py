@@ -1,32 +1,32 @@
-"""The limits of what is read. A file beyond one is listed as unread."""
+"""Resource limits for parsing and rendering. A file that exceeds a limit is reported as unread."""
 
 from __future__ import annotations
 
 MIB = 2**20
 LARGEST_MANIFEST = 16 * MIB
-"""Bytes of a YAML file, and of any file that is rendered. The bundles of large operators fit."""
+"""Maximum bytes in a YAML file or any render input. Large operator bundles fit."""
 LARGEST_SOURCE = MIB
-"""Bytes of a file of Terraform, a script or a document."""
+"""Maximum bytes in a Terraform file, script or Markdown document."""
 LARGEST_RENDER = 64 * MIB
-"""Bytes that one render prints."""
+"""Maximum bytes of output from one render."""
 DEEPEST = 100
-"""Levels of nesting in YAML, HCL and variables."""
+"""Maximum nesting depth in YAML, HCL and variable substitutions."""
 MOST_VALUES = 1_000_000
-"""Values in a YAML file."""
+"""Maximum number of values in a YAML file."""
 MOST_ALIASED = 100_000
-"""Values that the aliases of a YAML file stand for."""
+"""Maximum number of values that the aliases in a YAML file expand to."""
 MOST_STEPS = 200_000
-"""Expressions that are evaluated for a file of Terraform."""
+"""Maximum number of expressions evaluated per Terraform file."""
 PARSE_SECONDS = 5
-"""Of processor time, for a file of Terraform or a script."""
+"""CPU time limit for parsing a Terraform file or script."""
 QUICK_SOURCE = 16 * 1024
-"""Bytes that are parsed in time, whatever they are."""
+"""Files up to this many bytes always parse within the time limit."""
 RULE_SECONDS = 60
 RENDER_SECONDS = 600
-"""By the clock, which a busy machine needs much of."""
+"""Wall-clock limit for a render, generous enough for a busy machine."""
 RENDER_PROCESSOR_SECONDS = 60
 RENDER_MEMORY = 2048 * MIB
 
 
 class Beyond(ValueError):
-    """A file is beyond a limit; the message says which."""
+    """A file exceeds a limit. The message says which."""

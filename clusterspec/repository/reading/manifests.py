@@ -1,4 +1,4 @@
-"""The YAML and JSON documents of a repository, and the files that should hold some and do not."""
+"""Parse the YAML and JSON files of a repository, and list the ones that cannot be parsed."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from clusterspec.repository.values import Document, Place, Unread, get
 
 _TEMPLATES = re.compile(r"\.ya?ml\.(?:j2|jinja2?|tmpl|tpl|tftpl|gotmpl|erb)$|\.(?:jsonnet|cue)$")
 _MATTERS = re.compile(r"^[ \t]{0,40}(?:apiVersion|machine):", re.MULTILINE)
-"""What a template of a manifest, or of Talos' configuration, has somewhere."""
+"""Matches text that looks like a Kubernetes manifest or a Talos machine configuration."""
 _OPEN_KIND = re.compile(r"^kind[\"']?:[ \t]*[\"']?[{<$*#]", re.MULTILINE)
 
 
 def read(found: Files) -> tuple[tuple[Document, ...], list[Unread]]:
-    """All documents, but for the templates of charts."""
+    """Return all documents except Helm chart templates, and the unreadable files."""
     inside = charts.folders(found.names)
     documents: list[Document] = []
     unread: list[Unread] = []
@@ -60,7 +60,7 @@ def _documents(found: Files, name: str) -> tuple[tuple[Document, ...], tuple[Unr
 
 
 def _template(found: Files, name: str) -> Iterator[Unread]:
-    """A template of manifests in another language than Helm's: what it becomes is not known."""
+    """Report a non-Helm manifest template as unread, because its output is unknown."""
     text = found.glance(name)
     if text is None or _MATTERS.search(text):
         why = f"it is a template (.{name.rpartition('.')[2]}): what it becomes is not in the repository"
@@ -68,5 +68,5 @@ def _template(found: Files, name: str) -> Iterator[Unread]:
 
 
 def _is_open(unread: Unread) -> bool:
-    """Whether the text does not tell which kinds the file stands for."""
+    """Whether an unreadable file could produce objects of any kind."""
     return base_of(unread.place.file) in NAMES or bool(_OPEN_KIND.search(unread.text or ""))

@@ -1,4 +1,4 @@
-"""Markdown: documents as lines, with the headings that they stand under."""
+"""Parse Markdown files into lines, each with its section heading."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _HEADING = re.compile(r"^ {0,3}#{1,6}\s(.*)")
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A line of a document. ``fenced`` tells whether it belongs to a block of code; ``heading`` is the last one."""
+    """A line of a document. ``fenced`` is true in a code block; ``heading`` is the closest preceding heading."""
 
     number: int
     text: str
@@ -34,12 +34,12 @@ class Text:
 
 
 def read(files: Files) -> tuple[Text, ...]:
-    """Read all documents; one that is not UTF-8 is read as well as can be."""
+    """Read all Markdown files, replacing invalid UTF-8."""
     return opened(files)[0]
 
 
 def opened(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
-    """All documents, and those that are not read."""
+    """Return the parsed Markdown files and the unreadable ones."""
     found: list[Text] = []
     unread: list[Unread] = []
     for name in files.ending(".md", ".markdown"):

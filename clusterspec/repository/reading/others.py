@@ -1,4 +1,4 @@
-"""All that Flux does not apply: Applications of Argo CD, other kustomizations, charts and single manifests."""
+"""Render everything that Flux does not apply: Argo CD Applications, kustomizations, charts and manifests."""
 
 from __future__ import annotations
 
@@ -16,16 +16,19 @@ from clusterspec.repository.reading.sources import address
 from clusterspec.repository.values import Object, Place, Unread, get
 
 _MOST_ROUNDS = 10
-"""Applications of Applications."""
+"""Maximum nesting depth of the app-of-apps pattern."""
 
 
 class Others:
-    """Collects them. ``applied`` are the objects of Applications, ``foreign`` their sources in other repositories."""
+    """Collects the objects and releases that Flux does not manage.
+
+    ``applied`` holds the objects of Argo CD Applications, and ``foreign`` their sources in other repositories.
+    """
 
     def __init__(
         self, rendering: Rendering, helm: Charts, written: tuple[Object, ...], own: set[str]
     ) -> None:
-        """own: the addresses of the repository, to which those of Applications are added."""
+        """``own`` is the set of this repository's URLs. URLs inferred from Applications are added to it."""
         self._rendering = rendering
         self._known = rendering.known
         self._helm = helm
@@ -47,7 +50,11 @@ class Others:
         return [*rendered, *(one for one in self._written if one.file not in self._rendering.used)]
 
     def read(self, of_flux: Iterable[Object], *, tell: bool) -> None:
-        """Render all; with ``tell``, a folder that Kustomize refuses is unread, else its files stand as written."""
+        """Render all remaining folders and charts.
+
+        With ``report_errors``, a folder that Kustomize rejects is reported as unread. Otherwise its files are used as
+        written.
+        """
         inflated = set(self._rendering.folders)
         tops = (
             each for each in self._known.tops() if each not in inflated and not NOT_APPLIED.search(f"{each}/")
@@ -71,7 +78,7 @@ class Others:
                 self._follow(release.rendered or ())
 
     def _follow(self, objects: Iterable[Object]) -> None:
-        """Read the sources of the Applications among the objects, and of those that these yield."""
+        """Read the sources of the Applications among the objects, recursively."""
         files = self._known.files
         folders = files.folders
         waiting = list(objects)
@@ -128,7 +135,7 @@ class Others:
                 why = f"its source {address(url)} is another repository"
                 self._list(source, "repoURL", why, f"{url} {path}", elsewhere=True)
         elif "path" not in source.body:
-            pass  # It only gives its files to another source.
+            pass  # A `ref` source only provides values files to another source.
         elif path not in files.folders:
             self._list(
                 source, "path", f"the path {path} of {source.object} is no folder of the repository", None

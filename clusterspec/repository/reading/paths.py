@@ -1,4 +1,4 @@
-"""Names of files and folders: POSIX paths relative to the repository's root, which is ""."""
+"""Helpers for POSIX paths relative to the repository root. The root itself is the empty string."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ NOT_APPLIED = re.compile(
     r"(\.[^/]+|_?archived?|boilerplate|docs?|examples?|hack|samples?|templates?|testdata|tests?)/",
     re.IGNORECASE,
 )
-"""Folders whose files are patterns, or are kept, and are not meant to be applied."""
+"""Matches folders of examples, templates and archives, which are not meant to be applied."""
 HIDDEN = re.compile(r"(^|/)\.[^/]+/")
-"""Folders of tools: workflows, editors, tasks."""
+"""Matches hidden folders, such as CI workflows and editor settings."""
 COPIES = re.compile(r"\.copies-[0-9a-f]{12}\b/?")
-"""The folder in which the copies of an artifact are rendered. No message names it."""
+"""Matches the staging folder of a source artifact, which is stripped from messages."""
 
 
 def folder_of(file: str) -> str:
@@ -30,16 +30,16 @@ def base_of(file: str) -> str:
 
 
 def join(folder: str, entry: str) -> str:
-    """The path that ``entry`` means, seen from the folder. One that leaves the root begins with ".." or "/"."""
+    """Resolve ``entry`` relative to a folder. A result outside the root begins with ".." or "/"."""
     path = posixpath.normpath(posixpath.join(folder, entry))
     if not path.isascii():
-        # As the system names a file, which differs outside of a locale with UTF-8.
+        # Convert to the filesystem encoding, which differs in a non-UTF-8 locale.
         path = os.fsdecode(path.encode(errors="surrogateescape"))
     return "" if path == "." else path
 
 
 def shown(text: str) -> str:
-    """A text with the name of a file as valid Unicode."""
+    """Replace undecodable bytes from file names, so that the text is valid Unicode."""
     return text.encode(errors="surrogateescape").decode(errors="replace")
 
 

@@ -1,4 +1,4 @@
-"""Kustomize and Helm as child processes: found, cut off from the network, and within the limits."""
+"""Locate Kustomize and Helm, and run them without network access and with resource limits."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ T = TypeVar("T")
 _NOWHERE = "http://127.0.0.1:99999"
 """A proxy with a port that cannot exist: a request fails before anything is dialled."""
 INSTALL = "must be on the PATH"
-"""In the message of a program that is missing."""
+"""Part of the error message for a missing program."""
 _LONGEST_ERROR = 4096
 
 
 class Missing(Exception):
-    """A program is not there; the message says how to get it."""
+    """A program is not installed. The message says how to get it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,9 +42,9 @@ class Rendered:
 
 
 def command(program: str) -> tuple[str, ...]:
-    """The words that start "kustomize" or "helm" on a folder. Raises ``Missing``."""
+    """Return the command prefix that renders a folder with "kustomize" or "helm". Raises ``Missing``."""
     verb = {"kustomize": "build", "helm": "template"}[program]
-    # `make setup` puts them beside Python.
+    # `make setup` installs both programs next to the Python interpreter.
     if found := shutil.which(program) or shutil.which(program, path=Path(sys.executable).parent):
         return os.path.abspath(found), verb  # noqa: PTH100 - a link keeps its name
     from clusterspec.inventory.problem import Problem  # noqa: PLC0415 - slow to import, and rarely needed
@@ -60,23 +60,23 @@ def command(program: str) -> tuple[str, ...]:
 
 
 class Runner:
-    """Runs programs in parallel, in a folder of its own. ``close`` ends them."""
+    """Runs programs in parallel, with a private working folder. ``close`` kills them."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
         self._pool = ThreadPoolExecutor(max_workers=min(os.cpu_count() or 2, 8))
         self._lock = threading.Lock()
-        self._finding = threading.Lock()
+        self._lookup_lock = threading.Lock()
         self._running: set[subprocess.Popen[bytes]] = set()
         self._commands: dict[str, tuple[str, ...] | Missing] = {}
         self._closed = False
 
     def submit(self, work: Callable[[], T]) -> Future[T]:
-        """Do work that calls ``run``, beside other such work."""
+        """Schedule a function that calls ``run`` on the thread pool."""
         return self._pool.submit(work)
 
     def close(self) -> None:
-        """End what still runs."""
+        """Kill the running processes and cancel pending work."""
         with self._lock:
             self._closed = True
             for each in self._running:
@@ -111,7 +111,7 @@ class Runner:
             return _result(program, child.returncode, out, said)
 
     def _wait(self, child: subprocess.Popen[bytes]) -> bool:
-        """Wait for the end of a child; return whether it had to be killed."""
+        """Wait for a child process to exit, and return whether it timed out."""
         _confine(child.pid)
         late = threading.Event()
         # With a timeout, Popen.wait would poll.
@@ -126,7 +126,7 @@ class Runner:
         return late.is_set()
 
     def _command(self, program: str) -> tuple[str, ...] | Missing:
-        with self._finding:
+        with self._lookup_lock:
             if program not in self._commands:
                 try:
                     self._commands[program] = command(program)
@@ -135,7 +135,7 @@ class Runner:
             return self._commands[program]
 
     def _environment(self) -> dict[str, str]:
-        """The user's own, which the shims of version managers need, without a network, plugins or a cluster."""
+        """Return the user's environment, which version manager shims need, without network, plugins or cluster."""
         kept = {
             name: value
             for name, value in os.environ.items()
@@ -146,7 +146,7 @@ class Runner:
             **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"), _NOWHERE),
             **dict.fromkeys(("HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "KUBECONFIG"), nothing),
             "GIT_ALLOW_PROTOCOL": "none",
-            # Several run at once; threads of their own would only cost processor time.
+            # Several renders run at once, so extra threads would only waste CPU time.
             "GOMAXPROCS": "1",
         }
 
@@ -169,12 +169,12 @@ def _result(program: str, status: int, out: IO[bytes], said: IO[bytes]) -> Rende
 
 
 def _confine(pid: int) -> None:
-    """Let the kernel keep the limits, also when this process is killed."""
+    """Set resource limits on a child, so that the kernel enforces them even if this process is killed."""
     if sys.platform == "linux":
         for kind, most in (
             (resource.RLIMIT_CPU, limits.RENDER_PROCESSOR_SECONDS),
             (resource.RLIMIT_DATA, limits.RENDER_MEMORY),
             (resource.RLIMIT_FSIZE, limits.LARGEST_RENDER),
         ):
-            with contextlib.suppress(OSError, ValueError):  # It has ended, or has a lower limit.
+            with contextlib.suppress(OSError, ValueError):  # The child has exited, or has a lower limit.
                 resource.prlimit(pid, kind, (most, most))

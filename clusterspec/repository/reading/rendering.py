@@ -1,4 +1,4 @@
-"""The account of all renders: which files they have used, and what of them is unread."""
+"""Track all renders: which files they used, and which inputs could not be read."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.repository.values import Document, Object, Place, Unread
 
 
 class Rendering:
-    """``used`` has the role of each file that a render has taken; the objects of all others stand as written."""
+    """The results of all renders. ``used`` maps each input file to its role; other files are used as written."""
 
     def __init__(self, renderer: Renderer, known: Index, written: Iterable[Object], scopes: Scopes) -> None:
         self.renderer = renderer
@@ -33,17 +33,17 @@ class Rendering:
                 self._sources.setdefault(one.source.file, []).append(one.source)
 
     def lacks(self, unread: Unread) -> None:
-        """List something as unread."""
+        """Record an unreadable input."""
         self.unread.append(unread)
 
     def account(
         self, folder: str, reach: Reach, rendered: Rendered, renderer: str = "", fallback: Place | None = None
     ) -> bool:
-        """Record what a render has taken, and what it lacks; return whether it succeeded.
+        """Record the used and the missing inputs of a render, and return whether it succeeded.
 
         renderer: its Flux Kustomization. fallback: the place of an error in a folder without a kustomization.
         """
-        # The patches of what was taken out have changed nothing.
+        # Patches of removed entries had no effect, so they do not count as used.
         whole = not reach.unread or bool(rendered.error)
         self.used |= {name: role for name, role in reach.files.items() if whole or role != PATCH}
         self.folders |= reach.folders
@@ -58,7 +58,7 @@ class Rendering:
         return not rendered.error
 
     def standalone(self, folders: Iterable[str], *, tell: bool) -> dict[str, tuple[Object, ...]]:
-        """The objects of folders that Flux does not know; with ``tell``, one that Kustomize refuses is unread."""
+        """Render folders that Flux does not apply. With ``tell``, a failed render is reported as unread."""
         found: dict[str, tuple[Object, ...]] = {}
         for folder, answer in {each: self.renderer.ask(each) for each in folders}.items():
             rendered = answer.result()
@@ -70,7 +70,7 @@ class Rendering:
     def objects(
         self, text: str, renderer: str, place: Place, files: Files | None = None
     ) -> tuple[Object, ...]:
-        """The objects of a render. place: where it is listed if it cannot be parsed. files: of its artifact."""
+        """Parse the output of a render. A parse error is reported at ``place``; ``files`` is the source artifact."""
         try:
             parsed = [body for _, body in yamls.parse(text)]
         except yaml.YAMLError as error:

@@ -21,7 +21,7 @@ _OF_A_CLUSTER = re.compile(r"(^|/)clusters/[^/]")
 
 @dataclass(frozen=True, slots=True)
 class Root:
-    """Where Flux begins.
+    """The root Kustomization of a cluster.
 
     ``prefix`` is the folder that an OCI artifact was made of. ``guessed``: the folder may be a part of a cluster.
     """
@@ -38,7 +38,7 @@ def located(
     known: Index,
     sources: Sources,
 ) -> tuple[Root, ...]:
-    """The roots, also those whose folder is missing."""
+    """Find all root Kustomizations, including those whose folder is missing."""
     folders = known.files.folders
     synced = {
         path_of(one): one
@@ -81,7 +81,7 @@ def find(
 
 
 def of_artifact(written: Iterable[Object], name: str, path: str) -> str | None:
-    """The folder from which an ArtifactGenerator copies what stands at ``path`` in its artifact."""
+    """Return the repository folder that an ArtifactGenerator copies to ``path`` in its artifact."""
     return Sources(written, frozenset()).of_artifact(name, path)
 
 
@@ -139,7 +139,7 @@ def _root(synced: Object | None, path: str, source: Document | None, prefix: str
 def _inferred(
     written: tuple[Object, ...], known: Index, sources: Sources, rooted: list[str], prefix: str
 ) -> Iterator[Root]:
-    """Kustomizations that contain themselves, else the folders of those that none applies."""
+    """Infer roots: Kustomizations that apply themselves, or else the folders of unreferenced Kustomizations."""
     every = [one for one in written if flux.is_kustomization(one) and not NOT_APPLIED.search(one.file)]
     if rooted and not any(_OF_A_CLUSTER.search(each) for each in rooted):
         return

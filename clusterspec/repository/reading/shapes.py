@@ -1,4 +1,4 @@
-"""Fields of the wrong type in what rules read. The API server refuses such an object; here it is listed as unread."""
+"""Type-check the fields that rules read. The API server rejects wrong types; here they are reported as unread."""
 
 from __future__ import annotations
 
@@ -49,17 +49,17 @@ _WRITTEN: Mapping[tuple[str, str], str] = {
     ("source.toolkit.fluxcd.io", "GitRepository"): _SOURCE,
     ("source.toolkit.fluxcd.io", "OCIRepository"): _SOURCE,
 }
-"""Paths that end in {} for a mapping, [] for a list and " for a text; * is each item."""
+"""Expected types by group and kind. A path ends in {} (mapping), [] (list) or " (string); * is any item."""
 _TYPES: Mapping[str, type] = {"}": dict, "]": list, '"': str}
 _WORDS: Mapping[type, str] = {dict: "a mapping", list: "a list", str: "a text", bool: "a boolean"}
 _SHAPES = {
-    kind: [(each.rstrip('{}[]"').split("."), _TYPES[each[-1]]) for each in f"metadata{{}} {text}".split()]
+    kind: [(spec.rstrip('{}[]"').split("."), _TYPES[spec[-1]]) for spec in f"metadata{{}} {text}".split()]
     for kind, text in _WRITTEN.items()
 }
 
 
 def wrong(objects: Iterable[Object]) -> Iterator[Unread]:
-    """Each field of the wrong type."""
+    """Yield an ``Unread`` for each field that has the wrong type."""
     for one in objects:
         for steps, wanted in _SHAPES.get((one.group, one.kind), ()):
             for path, value in _at(one.body, steps, ()):

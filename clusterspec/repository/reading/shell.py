@@ -1,4 +1,4 @@
-"""Shell: the commands that a script runs, by tree-sitter's grammar of Bash."""
+"""Extract the commands of shell scripts with tree-sitter's Bash grammar."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 _SHEBANG = re.compile(r"^#!.*\b(?:ba|da|k|z)?sh\b")
 _SUFFIXES = (".sh", ".bash")
 _OF_TERRAFORM = re.compile(r"\$\{(?=[^{}]*[.(\[])[^{}]*\}")
-"""An interpolation of Terraform: unlike a shell variable, it has a dot, a call or an index."""
+"""A Terraform interpolation. Unlike a shell variable, it contains a dot, a call or an index."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +42,7 @@ class Command:
 
 @dataclass(frozen=True, slots=True)
 class Script:
-    """A script: a file, or a piece of one (a provisioner of Terraform)."""
+    """A shell script: a whole file, or the command of a Terraform provisioner."""
 
     place: Place
     commands: tuple[Command, ...]
@@ -58,7 +58,7 @@ class Scripts:
 
 
 def read(files: Files, blocks: tuple[Block, ...]) -> Scripts:
-    """Read all scripts: files with the suffix or first line of one, and Terraform's local-exec provisioners."""
+    """Read all scripts: files with a shell suffix or shebang, and Terraform local-exec provisioners."""
     found: list[Script] = []
     unread: list[Unread] = []
     for place, text in (*_files(files, unread), *_provisioners(blocks)):
@@ -93,7 +93,7 @@ def _provisioners(blocks: tuple[Block, ...]) -> Iterator[tuple[Place, str]]:
         command = block.body.get("command")
         if block.kind == "provisioner" and block.labels == ("local-exec",) and isinstance(command, str):
             place = block.at("command")
-            # A text of several lines begins under the line of its name.
+            # A heredoc starts on the line after the attribute name.
             first = Place(place.file, place.line + 1) if "\n" in command else place
             yield (
                 first,
@@ -163,8 +163,8 @@ def _text_to_run(words: tuple[str, ...]) -> str:
     return ""
 
 
-def _word(node: Node, known: Mapping[str, str]) -> str:  # noqa: PLR0911 - one answer for each kind of word
-    """A word without its quotes, with known variables in it."""
+def _word(node: Node, known: Mapping[str, str]) -> str:  # noqa: PLR0911 - one case for each kind of word
+    """Return a shell word with quotes removed and known variables expanded."""
     match node.type:
         case "raw_string":
             return _text(node)[1:-1]

@@ -1,4 +1,4 @@
-"""What Flux's source-controller leaves out of an artifact: ``.sourceignore`` files and ``spec.ignore``."""
+"""Apply ``.sourceignore`` files and ``spec.ignore`` as Flux's source-controller does."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ _DEFAULT = """
 *.flv *.gif *.jpeg *.jpg *.png *.tar.gz *.wmv *.zip .circleci/ .drone.yml .flux.yaml .github/ .gitlab-ci.yml
 .goreleaser.yml .sops.yaml .travis.yml appveyor.yml cloudbuild.yaml codeship-services.yml codeship-steps.yml
 """
-"""Left out unless the repository has a pattern of its own."""
+"""Flux's default exclusions, which apply unless the repository has its own patterns."""
 _MOST_STARS = 6
-"""A pattern with more may take very long to match."""
+"""Patterns with more wildcards are skipped, because matching them can be very slow."""
 
 
 def ignored(files: Files, of_source: str = "") -> Ignored:
-    """Tells whether a file is left out. of_source: ``spec.ignore`` of the GitRepository."""
+    """Return a predicate that tests whether a file is excluded. ``of_source`` is the source's ``spec.ignore``."""
     own = sorted((name for name in files.names if base_of(name) == NAME), key=lambda name: name.count("/"))
     texts = [*((folder_of(name), files.glance(name) or "") for name in own), ("", of_source)]
     lines = [
@@ -41,7 +41,7 @@ def ignored(files: Files, of_source: str = "") -> Ignored:
         return len(patterns)
 
     def is_ignored(name: str) -> bool:
-        # Unlike in Git, a later pattern brings back a file of a folder that is left out.
+        # Unlike in Git, a later pattern can re-include a file in an excluded folder.
         at = min(last(each) for each in (name, *(f"{folder}/" for folder in parents(name) if folder)))
         return at < len(patterns) and bool(patterns[at][1].include)
 

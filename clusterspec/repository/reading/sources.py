@@ -1,4 +1,4 @@
-"""The sources of Flux: which of them are this repository."""
+"""Resolve Flux source references, and determine which sources point to this repository."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from clusterspec.repository.reading.paths import join, parents, within
 from clusterspec.repository.values import Object, get, maps
 
 SYSTEM = "flux-system"
-"""What bootstrap and the operator call the root Kustomization, its source and their namespace."""
+"""The default name of the root Kustomization, of its source and of their namespace."""
 _KINDS = ("Bucket", "GitRepository", "OCIRepository")
 
 
 def address(url: str) -> str:
-    """Host and path of a repository, however one logs in there."""
+    """Normalize a repository URL to host and path, without scheme, credentials or port."""
     bare = re.sub(r":\d+/", "/", (url.partition("://")[2] or url).rpartition("@")[2])
     return bare.replace(":", "/").removesuffix("/").removesuffix(".git").lower()
 
@@ -27,7 +27,7 @@ def path_of(one: Object) -> str:
 
 
 def nearest(candidates: Iterable[Object], reference: Any, by: Object) -> Object | None:
-    """Of the objects that a ``sourceRef`` may mean, that of its namespace in the nearest file."""
+    """Pick the best match for a ``sourceRef``: in the same namespace, then in the closest file."""
     namespace = get(reference, "namespace") or by.namespace
     return min(
         candidates,
@@ -40,7 +40,7 @@ def nearest(candidates: Iterable[Object], reference: Any, by: Object) -> Object 
 
 
 class Sources:
-    """The sources that are written in a repository. ``own`` are the addresses of the repository itself."""
+    """The Flux sources defined in a repository. ``own`` holds the URLs of the repository itself."""
 
     def __init__(self, written: Iterable[Object], folders: frozenset[str]) -> None:
         every = tuple(written)
@@ -49,20 +49,20 @@ class Sources:
         urls = [one.get("spec", "url") for one in self._written if one.name == SYSTEM]
         urls += [one.get("spec", "sync", "url") for one in every if one.kind == "FluxInstance"]
         if not any(urls):
-            # A source that has a folder of this repository is taken for it.
+            # Assume that a source is this repository if a Kustomization uses it with a path that exists here.
             here = (one for one in every if flux.is_kustomization(one) and path_of(one) in folders - {""})
             found = (self.named(one.get("spec", "sourceRef"), one) for one in here)
             urls = [each.get("spec", "url") for each in found if each is not None]
         self.own = {address(each) for each in urls if isinstance(each, str)}
 
     def named(self, reference: Any, by: Object) -> Object | None:
-        """The source that a ``sourceRef`` names; of several, that of its namespace in the nearest file."""
+        """Return the source that best matches a ``sourceRef``."""
         wanted = get(reference, "kind"), get(reference, "name")
         same = [one for one in self._written if (one.kind, one.name) == wanted]
         return nearest(same, reference, by)
 
     def adopt(self, reference: Any, by: Object) -> None:
-        """Take the source of a root for this repository."""
+        """Record that a root Kustomization's source is this repository."""
         if (source := self.named(reference, by)) is not None:
             self.own.add(address(str(source.get("spec", "url"))))
 
@@ -72,7 +72,7 @@ class Sources:
         return source is not None and address(str(source.get("spec", "url"))) not in self.own
 
     def of_artifact(self, name: str, path: str) -> str | None:
-        """The folder from which an ArtifactGenerator copies what stands at ``path`` in its artifact."""
+        """Return the repository folder that an ArtifactGenerator copies to ``path`` in its artifact."""
         for generator in self._generators:
             for artifact in maps(generator.get("spec", "artifacts")):
                 if artifact.get("name") == name:

@@ -1,4 +1,4 @@
-"""``postBuild`` of Flux: variables in what was rendered, replaced by what the repository knows of them.
+"""Apply Flux ``postBuild`` variable substitution, using the values that are in the repository.
 
 The forms are those of Flux's envsubst, which differs from a shell: ``$NAME`` stays, ``$$`` is ``$``, and ``:+`` and
 ``:?`` give a default like ``:=``.
@@ -29,9 +29,9 @@ class BadSubstitution(ValueError):
 class Variables:
     """The variables of one Kustomization.
 
-    ``complete`` is False when some of them come from where only the cluster can look; a name that is not in
-    ``known`` may then be among those. ``hidden`` are names that exist, with an encrypted value. ``unset``
-    collects the names that a text uses without a default, and that are in neither.
+    ``complete`` is False if some variables are defined only in the cluster, so a name that is not in ``known`` may
+    still exist. ``hidden`` lists variables with encrypted values. ``unset`` collects undefined variables that are
+    used without a default.
     """
 
     known: Mapping[str, str] = field(default_factory=dict[str, str])
@@ -40,9 +40,9 @@ class Variables:
     unset: set[str] = field(default_factory=set[str], compare=False)
 
     def put_into(self, text: str, *, strict: bool = False) -> str:
-        """The text with what is known of them; the others stay.
+        """Substitute the known variables, and leave the others as written.
 
-        So does what Flux refuses, unless ``strict``: then it raises ``BadSubstitution``.
+        Invalid syntax is also left as written, or raises ``BadSubstitution`` with ``strict``.
         """
         parts: list[str] = []
         at = size = 0
@@ -65,7 +65,7 @@ class Variables:
         return "".join(parts) + text[at:]
 
     def _variable(self, text: str, at: int, depth: int) -> tuple[str | None, int]:
-        """The value of the variable that begins here, None if it is not known; and its end."""
+        """Evaluate the variable at an offset. Return its value (None if unknown) and its end offset."""
         head = _HEAD.match(text, at)
         if head is None or depth > limits.DEEPEST or (head[1] and head[3]):
             raise BadSubstitution("a ${ begins no variable that Flux understands; write $${ to keep it")

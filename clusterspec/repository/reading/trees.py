@@ -1,4 +1,4 @@
-"""Texts as trees of tree-sitter, within the limits."""
+"""Parse source files with tree-sitter, within a CPU time limit."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ _PIECE = 1024
 
 
 def parsed(language: str, source: bytes) -> Node:
-    """The root of a text in "bash" or "hcl".
+    """Parse "bash" or "hcl" source and return the root node.
 
-    Raises ``limits.Beyond``: on some faulty texts, a parser takes quadratic time.
+    Raises ``limits.Beyond`` on timeout: the parser takes quadratic time on some invalid input.
     """
     end = time.thread_time() + limits.PARSE_SECONDS
 
@@ -27,7 +27,7 @@ def parsed(language: str, source: bytes) -> Node:
         return source[at : at + _PIECE] if time.thread_time() < end else b""
 
     parser = _parser(language)
-    # A tree that was read in pieces gives the text of a node slowly, so the pieces only try the text.
+    # Only chunked parsing can be interrupted, but its tree is slow to read. Use it as a trial run.
     if len(source) > limits.QUICK_SOURCE:
         parser.parse(piece)
         if time.thread_time() >= end:
@@ -38,6 +38,6 @@ def parsed(language: str, source: bytes) -> Node:
 @cache
 def _parser(language: str) -> Parser:
     extras.require("repository")
-    from tree_sitter import Language, Parser  # noqa: PLC0415 - of the extra
+    from tree_sitter import Language, Parser  # noqa: PLC0415 - optional dependency
 
     return Parser(Language(importlib.import_module(f"tree_sitter_{language}").language()))

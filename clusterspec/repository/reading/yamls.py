@@ -1,4 +1,4 @@
-"""YAML → ``Map`` and ``Seq`` with lines, within the limits.
+"""Parse YAML into ``Map`` and ``Seq`` values that keep line numbers, with size and depth limits.
 
 The values are built from the events of the C parser: its own composer recurses without a limit, refuses repeated
 anchors, and cannot count what aliases stand for.
@@ -23,14 +23,14 @@ except ImportError:  # PyYAML without libyaml: slower, and the same
     from yaml import SafeLoader as Loader
 
 _TEMPLATE = re.compile(r"\{\{|\{%|<%|#%|#\{")
-"""How the usual template engines open: Go and Jinja, and the delimiters that Jinja is given for YAML."""
+"""Opening delimiters of Go and Jinja templates, including the custom ones commonly used in YAML."""
 _DEFINITION = "\nkind: CustomResourceDefinition\n"
 _SCHEMA = re.compile(r"^( {1,12})openAPIV3Schema:\n((?:\1 .*\n|\n)++)", re.MULTILINE)
 _ANCHOR = re.compile(r"[:-] &\w")
-_TYPED = {f"tag:yaml.org,2002:{each}" for each in ("bool", "float", "int", "null")}
+_TYPED = {f"tag:yaml.org,2002:{name}" for name in ("bool", "float", "int", "null")}
 _LONGEST_NUMBER = 64
 _CHARACTERS = 100
-"""So many characters of a text count as one value."""
+"""Number of string characters that count as one value towards the size limit."""
 _TOO_DEEP = f"it is nested too deeply: above the limit of {limits.DEEPEST} levels"
 _NO_KEY, _MERGE = object(), object()
 _SCALARS = yaml.SafeLoader("")
@@ -68,7 +68,7 @@ def parse(text: str) -> Iterator[tuple[int, Any]]:
 
 
 def _without_schemas(text: str) -> str:
-    """Blank lines for the schemas of CustomResourceDefinitions: no rule reads them, and they are most of the text."""
+    """Replace CRD schemas with blank lines. No rule reads them, and they make up most of the text."""
     if _DEFINITION not in text:
         return text
 
@@ -140,7 +140,7 @@ def _built(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C901, PLR0912
                 # "{{ name }}" of a template is a mapping in a mapping for YAML.
                 problem = "a mapping or a list stands where a key belongs"
                 raise ComposerError(None, None, problem, event.start_mark)
-            # Kubernetes knows only text as keys.
+            # Kubernetes supports only string keys.
             key, key_line = str(value), line
         else:
             if key is _MERGE:
@@ -180,7 +180,7 @@ def _typed(tag: str, text: str) -> Any:
 
 
 def why(text: str, error: yaml.YAMLError) -> str:
-    """Why a text is not read, without a piece of it: that may be a secret."""
+    """Describe a parse error without quoting the text, which may contain secrets."""
     problem = str(getattr(error, "problem", "") or error).partition("\n")[0]
     if isinstance(error, _Beyond):
         return problem

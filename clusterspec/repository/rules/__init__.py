@@ -1,1 +1,1 @@
-"""The decisions as rules: one file each, with a constant ``DECISION``. A helper's name begins with an underscore."""
+"""Repository rules. Each module defines one ``DECISION``; helper modules start with an underscore."""

@@ -1,4 +1,4 @@
-"""All that reaches one cluster, by Flux, Argo CD and the charts of the repository."""
+"""Collect the objects that Flux, Argo CD and local charts apply to each cluster."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.repository.values import Object, get, maps
 
 @dataclass(frozen=True, slots=True)
 class Applied:
-    """name: of the cluster's root; "" if nothing tells clusters apart."""
+    """The objects and releases of one cluster. ``name`` is its root folder, or "" if clusters are not distinct."""
 
     name: str
     objects: tuple[Object, ...]
@@ -21,7 +21,7 @@ class Applied:
 
 
 def by_cluster(repo: Repository) -> Iterator[Applied]:
-    """What each cluster gets. What Argo CD applies counts for all of them."""
+    """Yield the objects and releases of each cluster. Argo CD objects count for every cluster."""
     if len(repo.clusters) <= 1 or any(cluster.guessed for cluster in repo.clusters):
         objects = (one for one in (*repo.objects, *repo.charted) if not is_left_out(repo, one))
         yield Applied("", tuple(objects), repo.releases)
@@ -36,21 +36,21 @@ def by_cluster(repo: Repository) -> Iterator[Applied]:
 
 
 def managed(repo: Repository) -> list[Object]:
-    """The objects that Flux or Argo CD is known to apply. Without Flux, a repository's objects are all that it has."""
+    """Return the objects that Flux or Argo CD is known to apply. Without Flux, ``repo.objects`` has all objects."""
 
-    def found() -> list[Object]:
+    def collect_objects() -> list[Object]:
         if repo.clusters:
             return [*repo.objects, *repo.charted]
         charted = (one for synced in repo.synced if synced.release for one in synced.release.rendered or ())
         return [*(one for synced in repo.synced for one in synced.objects), *charted]
 
-    return repo.once("managed", found)
+    return repo.once("managed", collect_objects)
 
 
 def is_left_out(repo: Repository, one: Object) -> bool:
-    """Whether an object lies beside applied ones, and its kustomization does not list it.
+    """Whether an object is in an applied folder but is not listed in the kustomization.
 
-    A plain Secret there is a pattern to fill in, or is applied by hand.
+    Unencrypted Secrets are exempt: they are templates, or are applied manually.
     """
     files = repo.once("managed files", lambda: {applied.file for applied in managed(repo)})
     folders = repo.once("managed folders", lambda: set(map(folder_of, files)))
@@ -60,7 +60,7 @@ def is_left_out(repo: Repository, one: Object) -> bool:
 
 
 def written_secret(one: Object) -> tuple[str, frozenset[str] | None] | None:
-    """The name of the Secret that an object is or writes, and its keys if it tells them all."""
+    """Return the name of the Secret that an object is or creates, and its keys if all are known."""
     if (one.group, one.kind) == ("", "Secret"):
         # A controller fills one that is empty, or that asks for a token or a copy.
         is_filled = "service-account" in str(one.get("type")) or _has_foreign_annotation(one)
@@ -81,7 +81,7 @@ def written_secret(one: Object) -> tuple[str, frozenset[str] | None] | None:
 
 
 def _has_foreign_annotation(one: Object) -> bool:
-    """Any but those of the tools that only apply it may ask a controller for further keys."""
+    """Whether an annotation may make a controller add keys. Annotations of deployment tools do not."""
     harmless = ("argocd.argoproj.io/", "kustomize.", "reloader.", "sealedsecrets.bitnami.com/cluster-wide")
     return any(not key.startswith(harmless) for key in one.get("metadata", "annotations", default={}))
 

@@ -1,4 +1,4 @@
-"""Whether a second pod can be kept waiting for a volume: only by a disk that is attached to one of several nodes."""
+"""Determine whether a volume can block a second pod. Only a disk attached to one of several nodes can."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _NEVER_ATTACHED = re.compile(
     r"local|host-?path|nfs|smb|cifs|cephfs|filesystem|lvm|rawfile|no-provisioner|zfs\.csi\.openebs",
     re.IGNORECASE,
 )
-"""Folders, and disks of one node, to which the scheduler sends the second pod too."""
+"""Matches shared filesystems, and node-local disks, whose second pod is scheduled to the same node."""
 _ATTACHES = re.compile(r"longhorn|ceph|csi|piraeus|linstor")
 _BRINGS_A_FOLDER_CLASS = re.compile(r"\b(?:k3s|k3d|microk8s|minikube|local-path)\b", re.IGNORECASE)
 _ONE_NODE = re.compile(r"\b(?:single|one|1)[- ]node\b", re.IGNORECASE)
@@ -26,7 +26,7 @@ _DEFAULT_ANNOTATION = "storageclass.kubernetes.io/is-default-class"
 
 @dataclass(frozen=True, slots=True)
 class _Class:
-    """driver: its provisioner, or the chart and the part of its values that make it."""
+    """A StorageClass. ``driver`` is its provisioner, or the chart and values path that create it."""
 
     name: str
     driver: str
@@ -34,7 +34,7 @@ class _Class:
 
 
 def is_never_attached(repo: Repository, claim: Claim) -> bool:
-    """Whether the files show that two pods of a claim both start; they only write at once for a moment."""
+    """Whether the repository shows that two pods can mount a PVC at once, so both only overlap briefly."""
     if repo.once("one node", lambda: bool(_ONE_NODE.search(repo.files.begin("README.md")))):
         return True
     for volume in repo.kinds("PersistentVolume"):
@@ -55,13 +55,13 @@ def is_never_attached(repo: Repository, claim: Claim) -> bool:
 
 
 def _has_only_folders(repo: Repository, classes: tuple[_Class, ...]) -> bool:
-    """Whether all storage that the repository installs or tells of is of that sort, and so the default class is."""
+    """Whether all storage that the repository installs or mentions, and so the default class, needs no attach."""
     charts = (*map(_charts.name_of, repo.releases), *_charts.beforehand(repo))
     drivers = [known.driver for known in classes]
     drivers += (chart for chart in charts if _ATTACHES.search(chart) or "provisioner" in chart)
     if drivers:
         return all(map(_NEVER_ATTACHED.search, drivers))
-    # Who installs the platform by charts, and no storage, has that of the distribution.
+    # A platform that is installed with charts but has no storage chart uses the distribution's local storage.
     return len(repo.releases) >= _RELEASES_OF_A_PLATFORM or any(
         _mentions.saying(repo, _BRINGS_A_FOLDER_CLASS)
     )

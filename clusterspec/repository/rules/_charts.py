@@ -1,4 +1,4 @@
-"""What the makers of charts document: which kinds a chart defines, and how it names its workloads.
+"""Facts about well-known Helm charts: which CRDs they install, and how they name their workloads.
 
 Charts are never fetched, so this is all that can be known of one that is not in the repository. Sources are the
 charts' own READMEs and default values. A chart that is missing here is unknown, which is not the same as harmless.
@@ -73,10 +73,10 @@ GROUPS: dict[str, tuple[str, ...]] = {
 """The API groups whose kinds each chart defines."""
 
 KEYS_OF_CLASSES = ("hostpathclass", "storageclass", "storageclassconfigs", "storageclasses")
-"""Where the values of a driver's chart describe storage classes, in lower case."""
+"""Helm values keys, in lower case, under which storage driver charts define StorageClasses."""
 
 _COMMON = {"cluster", "config", "gateway", "k8s", "monitoring", "networking", "storage"}
-"""Parts of groups that name no product."""
+"""Generic words in API groups that do not identify a product."""
 
 WORKLOADS: dict[str, tuple[str, ...]] = {
     "authentik": ("Deployment -server", "Deployment -worker"),
@@ -93,7 +93,7 @@ WORKLOADS: dict[str, tuple[str, ...]] = {
     "trust-manager": ("Deployment ",),
     "vault-operator": ("Deployment ",),
 }
-"""Kind, and what follows the full name, of each workload that a chart makes."""
+"""The workloads of each chart, as the kind and the suffix that is appended to the release's full name."""
 
 
 def full_name(release: HelmRelease) -> str:
@@ -129,7 +129,7 @@ def groups(release: HelmRelease) -> tuple[str, ...]:
 
 
 def defined(chart: str, among: Iterable[str]) -> set[str]:
-    """The groups that a chart is known to define, else those called like it (keda: keda.sh)."""
+    """Return the API groups that a chart is known to define, or else the groups named after it (keda.sh)."""
     if chart in GROUPS:
         return set(GROUPS[chart])
     stem = re.sub(r"(-(?:crds?|controller|operator|helm|chart))+$", "", chart)
@@ -138,17 +138,14 @@ def defined(chart: str, among: Iterable[str]) -> set[str]:
 
 
 def beforehand(repo: Repository) -> Iterator[str]:
-    """The names of the charts that something else than Flux installs: a helmfile, Ansible, Terraform.
-
-    All of these build the cluster that Flux is then put into.
-    """
+    """Yield the charts that helmfile, Ansible or Terraform installs. These tools run before Flux is installed."""
     for document in repo.documents:
         if get(document.body, "apiVersion"):
-            continue  # What Flux applies, or the description of a chart.
+            continue  # A Kubernetes manifest or a Chart.yaml.
         for path, value in walk(document.body):
             if path and path[-1] in {"chart", "chart_ref"} and isinstance(value, str):
                 yield base(value)
-        # A release is mostly called like its chart, whose address may be put together elsewhere.
+        # A release is usually named after its chart, whose URL may be templated elsewhere.
         yield from (str(each.get("name")) for each in maps(get(document.body, "releases")))
     yield from (chart for _, chart in by_terraform(repo.blocks))
 

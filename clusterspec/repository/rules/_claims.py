@@ -1,4 +1,4 @@
-"""Claims for volumes, wherever they are written: claims, templates of sets, and the values of charts."""
+"""Collect PVCs from manifests, StatefulSet volumeClaimTemplates and Helm values."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _ASKING = frozenset({"accessMode", "accessModes", "storageClass", "storageClassN
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """A claim. ``class_name`` is None when none is named (the default), "" when none is wanted."""
+    """A PVC. ``class_name`` is None for the default StorageClass, and "" for no StorageClass."""
 
     owner: str
     namespace: str
@@ -28,7 +28,7 @@ class Claim:
 
 
 def claims(repo: Repository) -> Iterator[Claim]:
-    """The claims that reach a cluster; without a cluster, those in the files."""
+    """Return the PVCs that are applied to a cluster, or all PVCs if the repository defines no cluster."""
     return iter(repo.once("claims", lambda: tuple(_claims(repo))))
 
 
@@ -64,7 +64,7 @@ def _claim(one: Object, at: tuple[str | int, ...], owner: str, name: str) -> Cla
 
 
 def _of_values(release: HelmRelease) -> Iterator[Claim]:
-    """The places in a release's values that ask for a volume."""
+    """Yield a PVC for each section of a release's values that requests a volume."""
     for path, each in walk(release.values):
         value = table(each)
         if _ASKING.isdisjoint(value) or is_off(release.values, path):

@@ -1,4 +1,4 @@
-"""What objects ask of the sources of Flux: artifacts, paths, bases, modules and charts."""
+"""Check that Flux sources contain the artifacts, paths, bases, modules and charts that objects need."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _TERRAFORM = "infra.contrib.fluxcd.io"
 
 
 def lacking(repo: Repository) -> Iterator[Violation]:
-    """What the files show that a source does not deliver."""
+    """Report each path that an object needs and its source artifact definitely lacks."""
     for supply in repo.supplies:
         explained = {(each.place, each.found) for each in supply.undelivered}
         unused = (each for each in supply.deliveries.defects() if (each.place, each.found) not in explained)
@@ -51,7 +51,7 @@ def _of_user(repo: Repository, supply: Supply, one: Object, steps: tuple[str, ..
     elif one.kind == "Terraform":
         yield from _of_terraform(repo, one, delivery)
     elif (chart := one.get("spec", "chart", "spec", "chart")) is not None:
-        # A chart that the repository lacks is unread.
+        # A chart that is missing from the repository is already reported as unread.
         path = join("", str(chart))
         if path in repo.files.folders and delivery.lacks(join(path, "Chart.yaml")):
             found = f"its source does not deliver the chart {path}"
@@ -61,7 +61,7 @@ def _of_user(repo: Repository, supply: Supply, one: Object, steps: tuple[str, ..
 def _without_generator(
     repo: Repository, supply: Supply, one: Object, steps: tuple[str, ...]
 ) -> Iterator[Violation]:
-    """Any controller may make an artifact, but not by a misspelt name, or one that the change has taken away."""
+    """Report a missing artifact only if its name is a typo or the change removed it: any controller may create it."""
     name, place = str(one.get(*steps, "name")), one.at(*steps)
     alike = sorted(other for other in supply.deliveries.artifacts if _spelling.is_one_slip_away(name, other))
     earlier = repo.earlier.supplies if repo.earlier else ()
@@ -74,7 +74,7 @@ def _without_generator(
 
 
 def _of_terraform(repo: Repository, one: Object, delivery: Delivery) -> Iterator[Violation]:
-    """The folder of a Terraform object, and the local modules that it calls."""
+    """Check that the source contains a Terraform object's folder and the local modules that it calls."""
     root = path_of(one)
     waiting, seen = [root], {root}
     while waiting:

@@ -1,4 +1,4 @@
-"""Documents about the current state."""
+"""Select the Markdown documents and lines that describe the current state, rather than history or examples."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ OTHERWISE = re.compile(
     r"planned|previously|removed|renamed|renumbered|retired|to be|todo|used to|was|were|will|would)\b",
     re.IGNORECASE,
 )
-"""Words on lines that may name something that does not exist."""
+"""Matches words that mark a line as historical or hypothetical, so it may name something that does not exist."""
 
 
 def current(repo: Repository) -> Iterator[Text]:

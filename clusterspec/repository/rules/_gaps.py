@@ -1,4 +1,4 @@
-"""The rules of `clusterspec check` about references, run on what a repository renders."""
+"""Find unresolved references by running the rules of `clusterspec check` on a repository's rendered objects."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ from clusterspec.repository.rules._words import PLACEHOLDER, is_off
 from clusterspec.repository.values import Object, Place, get, maps, walk
 
 OBJECT, KEY, PORT, LISTENER = "object", "key", "port", "listener"
-"""What a reference lacks."""
+"""The parts of a reference's target that can be missing."""
 _VALUES = "HelmValues"
-"""The kind under which the values of a chart that was not rendered are searched for references."""
+"""Pseudo-kind that wraps the values of an unrendered chart, so that they are searched for references."""
 _GATEWAY_API = "gateway.networking.k8s.io"
 _EXISTING = {"existingClaim": "PersistentVolumeClaim", "existingSecret": "Secret"}
 _AS_REFERENCE = "From"
-"""The ending by which the rules of a cluster take a field for a reference."""
+"""The field name suffix by which the cluster rules recognise a reference."""
 _SIMILARITY = 0.8
 
 
@@ -48,12 +48,12 @@ class Gap:
 
     @property
     def target(self) -> Ref:
-        """What it names."""
+        """The referenced object."""
         return self.reference.target
 
     @property
     def where(self) -> str:
-        """The field that names it, in words."""
+        """A description of the field that holds the reference."""
         where = self.reference.where
         return where.removesuffix(_AS_REFERENCE) if where.startswith("its existing") else where
 
@@ -73,7 +73,7 @@ def _paths(body: Any, text: str) -> list[tuple[str | int, ...]]:
 
 
 def _fit(path: tuple[str | int, ...], target: Ref, words: list[str]) -> int:
-    """How much a path looks like a reference to the target: an object's own name is often the same."""
+    """Score how much a field path looks like a reference to the target. An object often has the same name itself."""
     steps = [str(step).lower() for step in path]
     named = any(target.kind.lower() in step or step in words for step in steps[-3:])
     return 2 * named - ("metadata" in steps or "labels" in str(steps) or "selector" in steps)
@@ -99,7 +99,7 @@ class Rendered:
                 if not _is_wellformed(item):
                     continue
             ref = ref_of(one)
-            # Of several with one name, each may be of another cluster: none tells all keys or ports.
+            # Objects with the same name may belong to different clusters, so their keys and ports are unknown.
             if ref in items and items[ref] != item:
                 item.pop("data", None)
                 get(item, "spec", default={}).pop("ports", None)
@@ -143,7 +143,7 @@ class Rendered:
                     )
 
     def _of_the_api(self, one: Object) -> Iterator[Gap]:
-        """What a cluster's check need not ask: there an object has its namespace, and a route its status."""
+        """Check namespaces and Gateway listeners. In a live cluster, the API server and route status cover these."""
         namespace = Ref("Namespace", "", one.namespace)
         if one.namespace and ENCRYPTED not in one.namespace and namespace not in self.snapshot.objects:
             yield Gap(one, Reference(namespace, "its namespace"), OBJECT)
@@ -190,7 +190,7 @@ def _bare(ref: Ref) -> dict[str, Any]:
 
 def _item(one: Object) -> dict[str, Any]:
     item: dict[str, Any] = _bare(Ref(one.kind, one.namespace, one.name)) | {"apiVersion": one.api_version}
-    # The values of charts are searched by themselves, in the namespace of their release.
+    # Helm values are searched separately, in the namespace of their release.
     if argo.is_application(one) or one.kind in ("CustomResourceDefinition", "Secret"):
         return item
     annotations = one.get("metadata", "annotations", default={})
@@ -205,7 +205,7 @@ def _item(one: Object) -> dict[str, Any]:
 
 
 def _is_wellformed(item: dict[str, Any]) -> bool:
-    """The rules of a cluster rely on what its API server has validated."""
+    """Whether the cluster rules can process a manifest. They assume that the API server has validated it."""
     try:
         named = _snapshot([item]).derived(References).to
         ports = parts(item, "spec", "ports") if item["kind"] == "Service" else []
@@ -230,7 +230,7 @@ def _secrets(applied: Applied) -> dict[Ref, dict[str, Any]]:
 
 
 def _in_force(values: Any) -> Any:
-    """Values without the parts that they switch off, and with what they call existing as references."""
+    """Drop disabled sections from Helm values, and turn ``existingSecret`` and ``existingClaim`` into references."""
     if isinstance(values, dict):
         if is_off(values, ()):
             return {}

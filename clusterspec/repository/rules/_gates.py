@@ -1,4 +1,4 @@
-"""What a bootstrap waits for: the commands of scripts that stop until something is there."""
+"""Find the gates in bootstrap scripts: kubectl commands that block until an object exists or is ready."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ KINDS = {
     "sts": "StatefulSet",
     "svc": "Service",
 }
-"""Kinds as ``kubectl`` takes them, without a plural's s and without a group."""
+"""Maps ``kubectl`` resource names (singular, without a group) to kinds."""
 _VALUED = {
     "-n",
     "--namespace",
@@ -49,7 +49,7 @@ _VALUED = {
     "--for",
     "--timeout",
 }
-"""Options that take the next word."""
+"""Options that take a value as the next argument."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,14 +64,14 @@ class Wait:
 
 
 def line_of(script: Script, place: Place) -> str:
-    """The line of a script that a command stands on, with those that it goes on from."""
+    """Return the text of the script line on which a command starts."""
     lines = script.text.splitlines()
     at = place.line - script.place.line
     return lines[at] if 0 <= at < len(lines) else ""
 
 
 def waits(repo: Repository) -> Iterator[Wait]:
-    """Every object, by name, that a script stops for."""
+    """Yield every named object that a script waits for."""
     for script in repo.scripts:
         for command in script.commands:
             if command.name == "kubectl" and _is_gate(script, command):
@@ -121,6 +121,6 @@ def _named(words: list[str]) -> Iterator[tuple[str, str]]:
 
 
 def kind_of(word: str) -> str:
-    """The kind that a word of ``kubectl`` means; "" when it is not one of those known here."""
+    """Return the kind for a ``kubectl`` resource name, or "" if it is unknown."""
     short = word.partition(".")[0].lower()
     return KINDS.get(short) or KINDS.get(short.removesuffix("s")) or KINDS.get(short.removesuffix("es")) or ""

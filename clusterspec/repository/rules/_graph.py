@@ -41,9 +41,9 @@ def ancestors(cluster: Cluster, one: FluxKustomization) -> Iterator[FluxKustomiz
 
 
 def before(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
-    """For each Kustomization all that are ready before it is applied for the first time.
+    """Map each Kustomization to the Kustomizations that are ready before it is first applied.
 
-    That is what it depends on, what those depend on or wait for, and whatever the Kustomizations above it depend on.
+    These are its dependencies, everything that they depend on or wait for, and the dependencies of its ancestors.
     """
     known = by_key(cluster)
     awaited: dict[Key, set[Key]] = {}
@@ -84,11 +84,11 @@ def _closure(needs: Mapping[Key, set[Key]], awaited: Mapping[Key, set[Key]], sta
 
 
 def of_renderer(renderer: str) -> Key:
-    """The key of the Kustomization that an object says it is rendered by."""
+    """Convert an object's ``renderer`` ("namespace/name") to the key of its Kustomization."""
     namespace, _, name = renderer.partition("/")
     return namespace, name
 
 
 def no_cluster(repo: Repository) -> str:
     """Why a rule about Flux does not apply, or ""."""
-    return "" if repo.clusters else "no cluster is rooted in this repository by Flux"
+    return "" if repo.clusters else "this repository has no Flux root Kustomization"

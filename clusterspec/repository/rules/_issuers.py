@@ -38,7 +38,7 @@ def issuers(cluster: Cluster) -> dict[tuple[str, str, str], Object]:
 
 
 def among(objects: Iterable[Object]) -> dict[tuple[str, str, str], Object]:
-    """The issuers among objects, by that key."""
+    """Index the issuers among the objects by ``Request.key``."""
     return {
         (each.kind, each.namespace if each.kind == "Issuer" else "", each.name): each
         for each in objects
@@ -52,7 +52,7 @@ def requests(repo: Repository, cluster: Cluster) -> Iterator[Request]:
 
 
 def requested(objects: Iterable[Object], releases: Iterable[HelmRelease]) -> Iterator[Request]:
-    """The same of these objects and releases."""
+    """Yield the issuer references in these objects and Helm releases."""
     for one in objects:
         if one.kind == "Certificate" and one.group == GROUP:
             reference = one.get("spec", "issuerRef", default={})
@@ -71,7 +71,7 @@ def _annotated(values: Any, at: Callable[..., Place], by: str, namespace: str) -
     for path, value in walk(values):
         if path and (kind := ANNOTATIONS.get(str(path[-1]))) and isinstance(value, str):
             beside = get(values, *path[:-1], default={})
-            # Another group is an issuer of another program.
+            # A different group means an external issuer.
             if beside.get(f"{GROUP}/issuer-group", GROUP) == GROUP:
                 given = beside.get(f"{GROUP}/issuer-kind") if kind == "Issuer" else None
                 yield Request(by, str(given or kind), namespace, value, at(*path))
@@ -86,4 +86,4 @@ def environment(one: Object) -> str:
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about issuers does not apply; an empty string when it does."""
     found = any(issuers(each) for each in repo.clusters)
-    return "" if found else "no issuer of cert-manager reaches a cluster from here"
+    return "" if found else "this repository deploys no cert-manager issuer"

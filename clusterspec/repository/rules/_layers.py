@@ -1,4 +1,4 @@
-"""Terraform's layers: folders that a number puts in order."""
+"""Find Terraform layers: root modules whose numbered folders (01-…, 02-…) define the apply order."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def layers(repo: Repository) -> tuple[Layer, ...]:
 
 def no_layers(repo: Repository) -> str:
     """Why a rule about layers does not apply; an empty string when it does."""
-    return "" if layers(repo) else "there are no numbered layers of Terraform (01-…) here"
+    return "" if layers(repo) else "there are no numbered Terraform layers (01-…) here"
 
 
 def _with_modules(folder: str, folders: Mapping[str, list[Block]], seen: set[str]) -> Iterator[Block]:
@@ -73,5 +73,5 @@ def depends_on(block: Block) -> tuple[str, ...]:
 
 
 def text_of(block: Block) -> str:
-    """Every text in a block and in those inside of it."""
+    """Join all strings in a block and its nested blocks."""
     return "\n".join(text for each in all_blocks((block,)) for _, text in strings(each.body))

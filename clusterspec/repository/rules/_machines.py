@@ -14,7 +14,7 @@ Path = tuple[str | int, ...]
 
 
 def values(repo: Repository) -> Iterator[tuple[Callable[..., Place], Path, Any]]:
-    """Every value of what may be machine configuration: how to find its place, its path, and itself."""
+    """Yield (locator function, path, value) for each value that may be Talos machine configuration."""
     for document in repo.documents:
         if _is_machine(document.body):
             for path, value in walk(document.body):
@@ -31,7 +31,7 @@ def _is_machine(body: Any) -> bool:
 
 
 def texts(repo: Repository) -> Iterator[tuple[Place, str]]:
-    """Configuration that Terraform puts together, as its source text."""
+    """Yield the multi-line strings in Terraform, which may contain machine configuration."""
     for block in all_blocks(repo.blocks):
         for path, value in walk(block.body):
             if isinstance(value, str) and "\n" in value:
@@ -45,4 +45,4 @@ def why_not_applicable(repo: Repository) -> str:
         get(each.body, "machine") is not None or get(each.body, "talosVersion") is not None
         for each in repo.documents
     )
-    return "" if terraform or talos else "machines are not configured by Talos from here"
+    return "" if terraform or talos else "this repository has no Talos machine configuration"

@@ -1,4 +1,4 @@
-"""What may make an object that no manifest defines: charts, operators, scripts, the distribution, a person."""
+"""Find possible creators of an object without a manifest: charts, operators, scripts, the distribution, users."""
 
 from __future__ import annotations
 
@@ -37,16 +37,17 @@ _PASSIVE_GROUPS = re.compile(
 _PASSIVE_KINDS = re.compile(
     r".*(?:Monitor|Rule|Dashboard|Policy|Probe|ScrapeConfig|Endpoint)|ReplicationSource"
 )
-"""With the groups: objects for which a controller makes nothing but what they name."""
+"""Kinds whose controller creates only the objects that they name. The same holds for ``_PASSIVE_GROUPS``."""
 _ASKS_FOR_A_CERTIFICATE = ("cert-manager.io/", "kubernetes.io/tls-acme")
 _COPIES = re.compile(r"reflect|replicat|kubed|[./]sync\b")
 
 
 @dataclass(frozen=True, slots=True)
 class Maker:
-    """sort: CHART, OPERATOR, UNREAD or BY_HAND. named: it has to do with this very name; else it could make any.
+    """A possible creator of an object.
 
-    certain: making it is what the manifests ask of it.
+    ``sort`` is CHART, OPERATOR, UNREAD or BY_HAND, and ``said`` is its description. ``named`` means that it is linked
+    to this specific name. ``certain`` means that the manifests explicitly request the object.
     """
 
     sort: str
@@ -56,14 +57,14 @@ class Maker:
 
 
 class Makers:
-    """Those of one cluster."""
+    """Finds the possible creators of objects in one cluster."""
 
     def __init__(self, repo: Repository, applied: Applied, rendered: Rendered) -> None:
         self._repo, self._applied, self._rendered = repo, applied, rendered
         self._foreign = [release for release in applied.releases if release.rendered is None]
 
     def of(self, target: Ref) -> Iterator[Maker]:
-        """All that may make an object; it is costly to ask for the later ones."""
+        """Yield the possible creators of an object lazily, because the later lookups are expensive."""
         users = {
             id(self._rendered.users.get(ref))
             for ref, reference in self._rendered.references.to.get(target, ())
@@ -95,7 +96,7 @@ class Makers:
     def _charts(self, target: Ref, users: set[int]) -> Iterator[Maker]:
         for release in self._foreign:
             is_near = target.namespace in (release.namespace, "") or not release.namespace
-            # Another release may name it only to use it, but that cannot be told.
+            # Another release may mention the name only to use the object, but the values do not show which.
             has_name = id(release) not in users and target.name in self._texts[id(release)]
             if is_near and (has_name or any(stem in target.name for stem in _stems(release))):
                 yield Maker(CHART, str(release), named=id(release) not in users)
@@ -107,7 +108,7 @@ class Makers:
                 yield Maker(CHART, str(release), named=False)
 
     def _asked(self, target: Ref) -> Iterator[Maker]:
-        """The controllers that an annotation or a template asks for an object."""
+        """Yield the controllers that create the object because of an annotation or a template."""
         for ref, reference in self._rendered.references.to.get(target, ()):
             user = self._rendered.users.get(ref)
             body = user.values if isinstance(user, HelmRelease) else user and user.get("metadata")
@@ -123,7 +124,7 @@ class Makers:
             ):
                 yield Maker(OPERATOR, str(one), certain=True)
             annotations = one.get("metadata", "annotations", default={})
-            # Reloader's only name what a workload reads.
+            # Reloader annotations only name objects that a workload reads.
             named = (value for key, value in annotations.items() if "reloader" not in key)
             if one.namespace == target.namespace and target.name in named:
                 yield Maker(OPERATOR, f"an annotation of {one}", named=False)
@@ -205,7 +206,7 @@ class Makers:
 
 
 def _claims(one: Object, claim: Ref) -> bool:
-    """Whether a StatefulSet makes a claim for one of its pods."""
+    """Whether a StatefulSet creates this PVC for one of its pods."""
     templates = maps(one.get("spec", "volumeClaimTemplates"))
     return claim.name.rpartition("-")[0] in (
         f"{get(template, 'metadata', 'name')}-{one.name}" for template in templates
@@ -228,6 +229,6 @@ def _stems(release: HelmRelease) -> set[str]:
 
 
 def _texts(value: object) -> set[str]:
-    """All keys and texts in a value."""
+    """Return all keys and strings in a value."""
     every = list(walk(value))
     return {text for _, text in every if isinstance(text, str)} | {str(path[-1]) for path, _ in every if path}

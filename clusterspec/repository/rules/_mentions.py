@@ -1,4 +1,4 @@
-"""The files beside the manifests that tell how an object is made: scripts, documents, playbooks."""
+"""Search scripts, documents and playbooks for instructions that create an object."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ _SHORT_KINDS = {"ConfigMap": "cm|config_map", "Namespace": "ns", "PersistentVolu
 
 
 def of(repo: Repository, kind: str, name: str) -> Iterator[str]:
-    """The files that speak of making an object."""
+    """Yield the files that mention creating an object."""
     named = rf"(?<![\w-]){re.escape(name)}(?![\w-])"
     words = "|".join(filter(None, (re.escape(kind), _SHORT_KINDS.get(kind))))
     made = rf"(?:create\W+|kind\W+|kubernetes_\w*?)(?:{words})(?:\b|_v1).{{0,200}}?{named}"
     if kind == "Namespace":
         made += rf"|create.?namespace.{{0,300}}?{named}|{named}.{{0,300}}?create.?namespace"
-    # Secrets are made in too many ways to know them.
+    # Secrets are created in too many ways to list, so any mention of the name counts.
     pattern = re.compile(named if kind == "Secret" else made, re.DOTALL | re.IGNORECASE)
     texts = repo.once("other texts", lambda: _other_texts(repo))
     return (file for file, text in texts.items() if name in text and pattern.search(text))
@@ -35,13 +35,13 @@ def of_charts(repo: Repository, namespace: str) -> Iterator[str]:
 
 
 def installing(repo: Repository, chart: str) -> Iterator[str]:
-    """The files that install a chart by Helm itself. chart: a pattern of its name."""
+    """Yield the files that install a chart with the Helm CLI. ``chart`` is a regex for its name."""
     command = rf"helm\s+(?:install|upgrade|template)(?:\\\n|[^\n]){{0,400}}?[\s/](?:{chart})(?![\w-])"
     return saying(repo, re.compile(command))
 
 
 def saying(repo: Repository, pattern: re.Pattern[str]) -> Iterator[str]:
-    """The files that have a pattern."""
+    """Yield the non-manifest files that match a pattern."""
     texts = repo.once("other texts", lambda: _other_texts(repo))
     return (file for file, text in texts.items() if pattern.search(text))
 

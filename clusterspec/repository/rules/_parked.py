@@ -1,4 +1,4 @@
-"""What an owner has commented out, or has put aside, and so has switched off on purpose."""
+"""Detect "parked" files: manifests that the owner has deliberately disabled, for example by a comment."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Check = Callable[[Repository], Iterable[Violation | Unsure]]
 
 
 def is_parked(repo: Repository, file: str) -> bool:
-    """Whether nothing applies a file, and that is meant: by a comment, by its name, or since long."""
+    """Whether a file is deliberately not applied: it is commented out, named as unused, or long unreferenced."""
     parked = repo.once("parked", lambda: _paths(repo))
     is_meant = not parked.isdisjoint((file, *parents(file))) or bool(_TRIAL.search(file))
     return is_meant and not is_applied(repo, file)
@@ -35,7 +35,7 @@ def is_applied(repo: Repository, file: str) -> bool:
 
 
 def is_left_over(repo: Repository, file: str) -> bool:
-    """Whether a manifest lies beside what Flux or Argo CD applies."""
+    """Whether the repository uses Flux or Argo CD, and neither applies this manifest."""
 
     def files() -> set[str]:
         manifests = (*repo.manifests, *repo.written)
@@ -47,18 +47,18 @@ def is_left_over(repo: Repository, file: str) -> bool:
 
 
 def only_applied(check: Check) -> Check:
-    """The check of what can go wrong only in a cluster: its findings are minor in what does not reach one."""
+    """Wrap a check so that its findings are minor in files that are not applied to a cluster."""
 
-    def checked(repo: Repository) -> Iterator[Violation | Unsure]:
+    def run_check(repo: Repository) -> Iterator[Violation | Unsure]:
         for found in check(repo):
             file = found.place.file
             yield replace(found, minor=True) if is_parked(repo, file) or is_left_over(repo, file) else found
 
-    return checked
+    return run_check
 
 
 def _applied(repo: Repository) -> set[str]:
-    # Without Flux or Argo CD, all that is written counts among the objects.
+    # `repo.objects` is not used here: without Flux or Argo CD, it contains every manifest.
     objects = (
         *(one for cluster in repo.clusters for one in cluster.objects),
         *(one for synced in repo.synced for one in synced.objects),
@@ -84,7 +84,7 @@ def _paths(repo: Repository) -> set[str]:
 
 
 def _is_given_up(repo: Repository, file: str) -> bool:
-    """Who forgets to list a new application misses it at once. One that stays unlisted was taken out."""
+    """Whether a file has been unreferenced for a long time. A forgotten new application is noticed quickly."""
     is_new = repo.earlier is not None and file not in repo.earlier.files
     return not is_new and not NOT_APPLIED.search(file) and history.is_settled(repo.root, file)
 

@@ -1,4 +1,4 @@
-"""The folders that Kustomizations and Applications name. One that is absent is unread; a wrong name is a violation."""
+"""Check the paths of Kustomizations and Applications. A missing folder is unread; a wrong name is a violation."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.repository.values import Object, Place
 
 
 def wrong(repo: Repository) -> Iterator[Violation]:
-    """Paths that are a slip away from a folder, or whose folder the change has taken away."""
+    """Report paths that are a typo of an existing folder, or whose folder the change removed."""
     for user, path, place in _named(repo):
         unread = next((unread for unread in repo.unread if unread.place == place), None)
         if unread is None or unread.elsewhere or path in repo.files.folders:

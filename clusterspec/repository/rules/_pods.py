@@ -1,4 +1,4 @@
-"""Pods, wherever a workload hides them."""
+"""Locate the pod template and containers of a workload."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ KINDS = tuple(_TEMPLATES)
 
 
 def template(one: Object) -> Path | None:
-    """Where an object's pod template stands in it; None when it has none."""
+    """Return the field path of an object's pod template, or None if it has none."""
     return _TEMPLATES.get(one.kind) if one.group in {"", "apps", "batch"} else None
 
 
 def containers(one: Object) -> Iterator[tuple[Path, dict[str, Any]]]:
-    """Each container of an object's pods, those that only initialise included, with its path."""
+    """Yield each container and init container of a workload, with its field path."""
     if (at := template(one)) is None:
         return
     for kind in ("initContainers", "containers"):

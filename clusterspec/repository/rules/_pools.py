@@ -1,4 +1,4 @@
-"""Pools of addresses that a load balancer announces: MetalLB's and Cilium's."""
+"""Parse MetalLB and Cilium load balancer address pools."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.repository.values import Object, Place, maps
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A part of a pool, as it is written. ``ends`` is None when it is no range of IPv4 addresses."""
+    """One address range of a pool. ``said`` is its text; ``ends`` is None unless it is a valid IPv4 range."""
 
     pool: Object
     said: str
@@ -23,7 +23,7 @@ class Part:
 
     @property
     def is_other(self) -> bool:
-        """Whether it is not of IPv4, or put in later: nothing that can be judged here."""
+        """Whether the range is IPv6 or contains a variable, and so cannot be checked."""
         return ":" in self.said or "${" in self.said
 
     @property
@@ -43,7 +43,7 @@ def pools(found: tuple[Object, ...]) -> tuple[Object, ...]:
 
 
 def parts(pool: Object) -> Iterator[Part]:
-    """The parts of a pool."""
+    """Yield the address ranges of a pool."""
     if pool.kind == "IPAddressPool":
         written = pool.get("spec", "addresses")
         # A variable of Flux may stand for the whole list.
@@ -62,10 +62,10 @@ def why_not_applicable(repo: Repository) -> str:
     return (
         ""
         if any(pools(each.objects) for each in repo.clusters)
-        else "no pool of addresses reaches a cluster from here"
+        else "this repository deploys no load balancer address pool"
     )
 
 
 def clusters(repo: Repository) -> Iterator[tuple[Cluster, tuple[Object, ...]]]:
-    """The clusters that have pools, with them."""
+    """Yield each cluster that has pools, together with its pools."""
     return ((each, found) for each in repo.clusters if (found := pools(each.objects)))

@@ -1,4 +1,4 @@
-"""PowerDNS, the primary: as rendered objects, or as a release of a chart with the chart's own values under it."""
+"""Find the primary PowerDNS server, as a rendered workload or as a Helm release."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.repository.values import Object, Place, get, line, maps
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """An authoritative server. Exactly one of ``pods`` and ``release`` is there."""
+    """An authoritative server. ``said`` is its display name. Exactly one of ``pods`` and ``release`` is set."""
 
     said: str
     namespace: str
@@ -23,9 +23,9 @@ class Server:
     release: HelmRelease | None = None
 
     def value(self, *path: str) -> tuple[Any, Place]:
-        """What the chart's values say at this path, those of the release over those of the chart, and where.
+        """Return a Helm value and its location. Release values override chart defaults.
 
-        None at the place of the server when it is no release.
+        If the server is not a Helm release, return None and the server's location.
         """
         if self.release is None:
             return None, self.place
@@ -63,7 +63,7 @@ def why_not_applicable(repo: Repository) -> str:
 
 
 def services(repo: Repository, server: Server) -> Iterator[Object]:
-    """The services of a server's namespace that answer on port 53."""
+    """Yield the Services in a server's namespace that expose port 53."""
     for one in repo.kinds("Service"):
         ports = [each.get("port") for each in maps(one.get("spec", "ports", default=[]))]
         if one.namespace == server.namespace and 53 in ports:  # noqa: PLR2004 - DNS

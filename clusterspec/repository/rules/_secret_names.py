@@ -1,4 +1,4 @@
-"""Values that stand where a secret could, and only say where it is."""
+"""Recognise values that refer to a secret instead of containing one."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _LOOKUP = re.compile(
     r"|[a-z]+:[a-z0-9.-]+/[a-z0-9.-]+(?:#[\w.-]+)?"
     r"|arn:aws:\S+|projects/[^/]+/secrets/\S+"
 )
-"""A source and a name in it, or the name of a variable between marks."""
+"""Matches a lookup such as ``vault:path``, or a variable name between delimiters."""
 _SEALED = re.compile(r"A[gQ][A-Za-z0-9+/]{300,}={0,2}")
 """A value of a SealedSecret begins with the length of its RSA block."""
 _NAMES_A_SECRET = re.compile(r"existing\w*secret\w*|\w*secret_?(?:name|ref)|secret", re.IGNORECASE)
@@ -26,12 +26,12 @@ _GENERATED = re.compile(r"(?=.*\d.*\d)[A-Za-z0-9+/=]{16,}|.*[A-Za-z0-9+/]{32}")
 
 
 def is_reference(value: str) -> bool:
-    """Whether a program looks the secret up by this text, or decrypts it."""
+    """Whether a value is a secret lookup or a ciphertext."""
     return bool(_LOOKUP.fullmatch(value) or _SEALED.fullmatch(value))
 
 
 def is_map_of_keys(values: Any, path: tuple[str | int, ...]) -> bool:
-    """Whether a value is in a mapping of keys, beside the name of the Secret that has them."""
+    """Whether a value is in a mapping of key names next to the name of their Secret."""
     beside = get(values, *path[:-2], default={})
     is_of_keys = len(path) > 1 and re.search(r"keys?$|mapping$", str(path[-2]), re.IGNORECASE) is not None
     return is_of_keys and any(
@@ -51,9 +51,9 @@ def is_key_in_git(repo: Repository, value: str) -> bool:
 
 
 def may_be_name(key: str, value: str) -> bool:
-    """Whether a value of a chart can as well name a Secret or its key: charts call both "secret", "token" or "key".
+    """Whether a Helm value could be the name of a Secret or key. Charts call both "secret", "token" or "key".
 
-    A password and a variable of a container name nothing, nor does what looks generated.
+    Passwords, environment variables and random-looking values are never names.
     """
     is_generated = sum(map(str.isdigit, value)) > 1 or _GENERATED.match(value) is not None
     return not (is_generated or key.isupper() or "pass" in key.lower())
@@ -65,11 +65,11 @@ def is_name(key: str, value: str, beside: Mapping[str, Any]) -> bool:
         return True
     if not key.lower().endswith("key") or _GENERATED.match(value) or not _KEY_OF_A_SECRET.fullmatch(value):
         return False
-    # The access key of S3 is the user's name.
+    # An S3 access key is a user name.
     is_user = re.search(r"(?<!secret)(?<!secret_)access[_-]?key$", key, re.IGNORECASE) is not None
     if is_user or (key.endswith("SecretKey") and beside.get(key.removesuffix("Key"))):
         return True
-    # Beside the name of a Secret it is that of a key, also while that name is empty.
+    # Next to a Secret name field, the value is a key name, even if the Secret name is empty.
     if f"{key.removesuffix('Key')}Name" in beside:
         return True
     return any(_NAMES_A_SECRET.fullmatch(other) and beside[other] for other in beside if other != key)

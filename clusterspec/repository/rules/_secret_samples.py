@@ -1,4 +1,4 @@
-"""Values that stand where a secret could, and protect nothing: samples, fillers, and the defaults of a chart."""
+"""Recognise values that look like secrets but protect nothing: samples, placeholders and chart defaults."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _FILLER = re.compile(
     re.IGNORECASE,
 )
 TO_CHANGE = re.compile(r".*change.?(?:me|this).*|(?:my[a-z_-]*)?(?:password|secret|token)", re.IGNORECASE)
-"""What asks to be replaced."""
+"""Matches placeholders such as "changeme"."""
 _ALLOWED = re.compile(r"#\s*(?:pragma: allowlist secret|gitleaks:allow|trufflehog:ignore|ggignore)")
 _PEM = re.compile(r"-----BEGIN [A-Z ]+-----(.*?)(?:-----END|\Z)", re.DOTALL)
 _BASE64_LINE = re.compile(r"[A-Za-z0-9+/]{40}")
@@ -34,12 +34,12 @@ _EMPTY_VALUES_OF_A_COPY = 20
 
 
 def is_named_as_sample(file: str) -> bool:
-    """Whether its name says that a file is a pattern to fill in."""
+    """Whether a file name marks the file as an example or template."""
     return bool(_NAMED_AS_SAMPLE.search(base_of(file)))
 
 
 def is_allowed(repo: Repository, place: Place) -> bool:
-    """Whether the owner has accepted the secret of a line, by the comment of a scanner."""
+    """Whether a line has a secret scanner's allowlist comment."""
     lines = repo.once(f"lines of {place.file}", lambda: (repo.files.glance(place.file) or "").split("\n"))
     return any(map(_ALLOWED.search, lines[place.line - 1 : place.line]))
 
@@ -50,7 +50,7 @@ def is_setting(key: str, value: str) -> bool:
 
 
 def is_filler(value: str) -> bool:
-    """Whether a value says that there is no secret, is only comments, or is the frame of a key without the key."""
+    """Whether a value is a filler such as "unused", only comments, or PEM markers without a key."""
     if frame := _PEM.search(value):
         return not _BASE64_LINE.search(frame[1])
     return bool(_FILLER.fullmatch(value.strip())) or all(map(_COMMENT.fullmatch, value.splitlines()))
@@ -62,5 +62,5 @@ def _is_copy_of_defaults(values: Any) -> bool:
 
 
 def is_default(values: Any, path: tuple[str | int, ...], value: str) -> bool:
-    """Whether it is plain words, as the makers of a chart put there, in a copy or in a part that is off."""
+    """Whether a value looks like a chart default: plain words, in copied defaults or a disabled section."""
     return bool(_WORDS.fullmatch(value)) and (is_off(values, path) or _is_copy_of_defaults(values))

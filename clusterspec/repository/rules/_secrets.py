@@ -1,4 +1,4 @@
-"""External secrets: where each value of them comes from."""
+"""Read the stores, generators and remote keys that ExternalSecrets refer to."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def external(repo: Repository) -> Iterator[Object]:
 
 
 def spec_path(one: Object) -> tuple[str, ...]:
-    """Where the specification of the secret stands in it."""
+    """Return the field path of the ExternalSecret spec within an object."""
     return ("spec", "externalSecretSpec") if one.kind == "ClusterExternalSecret" else ("spec",)
 
 
@@ -63,7 +63,7 @@ def generators(one: Object) -> Iterator[SourceReference]:
 
 
 def remote(one: Object) -> Iterator[tuple[str, str, Place]]:
-    """What an external secret fetches: the secret's own key ("" for all), the path in the store, and the place."""
+    """Yield (Secret key, remote key, location) for each fetched value. The Secret key is "" for ``dataFrom``."""
     spec = spec_path(one)
     for number, each in enumerate(maps(one.get(*spec, "data", default=[]))):
         key = str(get(each, "remoteRef", "key", default=""))

@@ -1,4 +1,4 @@
-"""Slips of the pen. A chart, an operator or a person may make any object, but none by a misspelt name."""
+"""Detect typos in names. A chart, operator or user may create any object, but not under a misspelt name."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from clusterspec.repository.repository import Repository
 
 _WORD = re.compile(r"[a-z0-9]+")
 _LETTERS_OF_A_WORD = 4
-"""Shorter ones differ by a letter on purpose: rw and ro."""
+"""Minimum word length for a typo. Shorter words differ by one letter on purpose, such as rw and ro."""
 
 
 def meant(repo: Repository, name: str, others: Iterable[str], file: str) -> str:
-    """The name among others that is one slip away, by a word that only its file has; "" if there is none."""
+    """Return the intended name: one edit away, where the misspelt word occurs only in ``file``. Otherwise ""."""
     for other in sorted(others):
         if is_one_slip_away(name, other):
             words = set(_WORD.findall(name)) - set(_WORD.findall(other))
@@ -50,7 +50,7 @@ def _may_be_a_slip(word: str, name: str, other: str) -> bool:
 
 
 def is_one_slip_away(name: str, other: str) -> bool:
-    """Whether one character is missing, added or another one, or two have changed places."""
+    """Whether two names differ by one insertion, deletion, substitution or transposition."""
     same = next((at for at, letter in enumerate(name) if other[at : at + 1] != letter), len(name))
     rest, of_other = name[same:], other[same:]
     is_swap = rest[:2] == of_other[1::-1] and rest[2:] == of_other[2:]
