@@ -76,13 +76,15 @@ class Repository:
     @property
     def charted(self) -> tuple[Object, ...]:
         """The objects of the charts in the repository."""
-        return tuple(one for each in self.releases for one in each.rendered or ())
+        return tuple(obj for release in self.releases for obj in release.rendered or ())
 
     @property
     def manifests(self) -> tuple[Object, ...]:
         """All objects, whether anything applies them or not: rendered where they can be, else as written."""
-        of_charts = (one for each in self.unused_releases for one in each.rendered or ())
-        return self.once("manifests", lambda: (*self.objects, *self.charted, *self.unused, *of_charts))
+        unused_chart_objects = (obj for release in self.unused_releases for obj in release.rendered or ())
+        return self.once(
+            "manifests", lambda: (*self.objects, *self.charted, *self.unused, *unused_chart_objects)
+        )
 
     def is_provided(self, name: str) -> bool:
         """Whether an object, such as "Secret shop/login", gets into the cluster by other means."""
@@ -90,9 +92,9 @@ class Repository:
 
     def releases_in(self, cluster: Cluster) -> Iterator[HelmRelease]:
         """The HelmReleases that Flux applies to a cluster."""
-        applied = {id(each) for each in cluster.kinds("HelmRelease")}
-        return (each for each in self.releases if id(each.object) in applied)
+        applied = {id(obj) for obj in cluster.kinds("HelmRelease")}
+        return (release for release in self.releases if id(release.object) in applied)
 
     def kinds(self, *kinds: str) -> tuple[Object, ...]:
         """The objects of these kinds, as they reach a cluster."""
-        return tuple(each for each in self.objects if each.kind in kinds)
+        return tuple(obj for obj in self.objects if obj.kind in kinds)

@@ -58,8 +58,10 @@ class Folder:
         """The expression of a variable; None unless the files have exactly one."""
         if name in self.given:
             return self.given[name]
-        calls = [each for folder in self.others.values() for each in folder.called.get(self.path, ())]
-        passed = [each[name] for each in calls if name in each]
+        calls = [
+            arguments for folder in self.others.values() for arguments in folder.called.get(self.path, ())
+        ]
+        passed = [arguments[name] for arguments in calls if name in arguments]
         if len(passed) == 1 and len(calls) == 1:
             return passed[0]
         return None if passed else self.default.get(name)
@@ -72,61 +74,61 @@ def text_of(node: Node) -> str:
 
 def value_of(node: Node, folder: Folder) -> Any:
     """The value of an expression: text, number, boolean, None, ``Map``, ``Seq``, or an ``Expression``."""
-    found = _value(node, folder)
-    return Expression(text_of(node)) if found is _UNKNOWN else found
+    value = _evaluate_node(node, folder)
+    return Expression(text_of(node)) if value is _UNKNOWN else value
 
 
 _UNKNOWN = object()
 
 
-def _value(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, PLR0912 - one case for each kind of expression
+def _evaluate_node(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, PLR0912 - one case for each kind of expression
     folder.steps += 1
     if folder.steps > limits.MOST_STEPS:
         raise limits.Beyond(f"its expressions take more than the limit of {limits.MOST_STEPS:,} steps")
-    named = [each for each in node.children if each.is_named and each.type != "comment"]
+    children = [child for child in node.children if child.is_named and child.type != "comment"]
     match node.type:
         case "expression" | "literal_value" | "collection_value":
-            if len(named) == 1:
-                return _value(named[0], folder)
-            return _reference(named, folder)
+            if len(children) == 1:
+                return _evaluate_node(children[0], folder)
+            return _resolve_reference(children, folder)
         case "string_lit":
             folder.steps += (node.end_byte - node.start_byte) // 100
-            return _unescaped(text_of(node)[1:-1])
+            return _unescape_string(text_of(node)[1:-1])
         case "template_expr":
-            return _template(named[0], folder) if named else _UNKNOWN
+            return _evaluate_template(children[0], folder) if children else _UNKNOWN
         case "numeric_lit":
-            return _number(text_of(node))
+            return _parse_number(text_of(node))
         case "bool_lit":
             return text_of(node) == "true"
         case "null_lit":
             return None
         case "object":
-            return _object(node, folder)
+            return _evaluate_object(node, folder)
         case "tuple":
             seq = Seq(node.start_point.row + 1)
-            for item in named:
+            for item in children:
                 if item.type == "expression":
                     seq.append(value_of(item, folder))
                     seq.lines.append(item.start_point.row + 1)
             return seq
         case "operation" | "unary_operation":
-            inner = _value(named[0], folder) if len(named) == 1 else _UNKNOWN
+            inner = _evaluate_node(children[0], folder) if len(children) == 1 else _UNKNOWN
             if (
                 text_of(node).startswith("-")
                 and isinstance(inner, int | float)
                 and node.type == "unary_operation"
             ):
                 return -inner
-            return inner if node.type == "operation" and len(named) == 1 else _UNKNOWN
+            return inner if node.type == "operation" and len(children) == 1 else _UNKNOWN
         case "conditional":
-            return _conditional(named, folder)
+            return _evaluate_conditional(children, folder)
         case "function_call":
-            return _call(named, folder)
+            return _evaluate_call(children, folder)
         case _:
             return _UNKNOWN
 
 
-def _number(text: str) -> int | float | object:
+def _parse_number(text: str) -> int | float | object:
     try:
         return int(text)
     except ValueError:
@@ -136,18 +138,18 @@ def _number(text: str) -> int | float | object:
             return _UNKNOWN
 
 
-def _object(node: Node, folder: Folder) -> Map:
-    found = Map(node.start_point.row + 1)
-    for element in (each for each in node.children if each.type == "object_elem"):
-        pair = [each for each in element.children if each.type == "expression"]
+def _evaluate_object(node: Node, folder: Folder) -> Map:
+    mapping = Map(node.start_point.row + 1)
+    for element in (child for child in node.children if child.type == "object_elem"):
+        pair = [child for child in element.children if child.type == "expression"]
         if len(pair) == 2:  # noqa: PLR2004 - a key and its value
-            key = _key(pair[0], folder)
-            found[key] = value_of(pair[1], folder)
-            found.lines[key] = element.start_point.row + 1
-    return found
+            key = _evaluate_key(pair[0], folder)
+            mapping[key] = value_of(pair[1], folder)
+            mapping.lines[key] = element.start_point.row + 1
+    return mapping
 
 
-def _key(node: Node, folder: Folder) -> str:
+def _evaluate_key(node: Node, folder: Folder) -> str:
     """Evaluate an object key. A bare word is a literal, not a variable."""
     text = text_of(node)
     if re.fullmatch(r"[\w-]+", text):
@@ -155,9 +157,9 @@ def _key(node: Node, folder: Folder) -> str:
     return str(value_of(node, folder))
 
 
-def _reference(named: list[Node], folder: Folder) -> Any:
+def _resolve_reference(children: list[Node], folder: Folder) -> Any:
     """The value of ``var.x…`` or ``local.x…``."""
-    names = list(_names(named, folder))
+    names = list(_split_reference(children, folder))
     if len(names) < 2 or names[0] not in ("var", "local") or folder.depth > DEEPEST:  # noqa: PLR2004
         return _UNKNOWN
     name = str(names[1])
@@ -166,27 +168,27 @@ def _reference(named: list[Node], folder: Folder) -> Any:
         return _UNKNOWN
     piece.folder.depth += 1
     try:
-        found = _value(piece.node, piece.folder)
+        value = _evaluate_node(piece.node, piece.folder)
     finally:
         piece.folder.depth -= 1
     for step in names[2:]:
-        if isinstance(found, Map) and str(step) in found:
-            found = found[str(step)]
-        elif isinstance(found, Seq) and isinstance(step, int) and 0 <= step < len(found):
-            found = found[step]
+        if isinstance(value, Map) and str(step) in value:
+            value = value[str(step)]
+        elif isinstance(value, Seq) and isinstance(step, int) and 0 <= step < len(value):
+            value = value[step]
         else:
             return _UNKNOWN
-    return _UNKNOWN if isinstance(found, Expression) else found
+    return _UNKNOWN if isinstance(value, Expression) else value
 
 
-def _names(named: list[Node], folder: Folder) -> Iterator[str | int]:
-    for each in named:
-        if each.type == "variable_expr":
-            yield text_of(each)
-        elif each.type == "get_attr":
-            yield text_of(each).lstrip(".")
-        elif each.type == "index":
-            inner = each
+def _split_reference(children: list[Node], folder: Folder) -> Iterator[str | int]:
+    for child in children:
+        if child.type == "variable_expr":
+            yield text_of(child)
+        elif child.type == "get_attr":
+            yield text_of(child).lstrip(".")
+        elif child.type == "index":
+            inner = child
             while inner.type in ("index", "new_index", "legacy_index") and inner.named_child_count:
                 inner = inner.named_children[0]
             value = value_of(inner, folder)
@@ -195,76 +197,78 @@ def _names(named: list[Node], folder: Folder) -> Iterator[str | int]:
             yield "?"
 
 
-def _conditional(named: list[Node], folder: Folder) -> Any:
-    if len(named) != 3:  # noqa: PLR2004 - a condition and two branches
+def _evaluate_conditional(children: list[Node], folder: Folder) -> Any:
+    if len(children) != 3:  # noqa: PLR2004 - a condition and two branches
         return _UNKNOWN
-    question = _value(named[0], folder)
-    if not isinstance(question, bool):
+    condition = _evaluate_node(children[0], folder)
+    if not isinstance(condition, bool):
         return _UNKNOWN
-    return _value(named[1] if question else named[2], folder)
+    return _evaluate_node(children[1] if condition else children[2], folder)
 
 
-def _call(named: list[Node], folder: Folder) -> Any:
-    name = text_of(named[0]) if named else ""
-    arguments = [each for inner in named[1:] for each in inner.children if each.type == "expression"]
+def _evaluate_call(children: list[Node], folder: Folder) -> Any:
+    name = text_of(children[0]) if children else ""
+    arguments = [
+        argument for inner in children[1:] for argument in inner.children if argument.type == "expression"
+    ]
     if name in _ENCODERS and arguments:
-        return _value(arguments[0], folder)
-    values = [_value(each, folder) for each in arguments]
-    if name == "merge" and values and all(isinstance(each, Map) for each in values):
+        return _evaluate_node(arguments[0], folder)
+    values = [_evaluate_node(argument, folder) for argument in arguments]
+    if name == "merge" and values and all(isinstance(argument, Map) for argument in values):
         merged = Map(values[0].line)
-        for each in values:
-            merged.update(each)
-            merged.lines.update(each.lines)
+        for argument in values:
+            merged.update(argument)
+            merged.lines.update(argument.lines)
         return merged
-    if name == "concat" and all(isinstance(each, Seq) for each in values):
-        joined = Seq(named[0].start_point.row + 1)
-        for each in values:
-            joined.extend(each)
-            joined.lines.extend(each.lines)
+    if name == "concat" and all(isinstance(argument, Seq) for argument in values):
+        joined = Seq(children[0].start_point.row + 1)
+        for argument in values:
+            joined.extend(argument)
+            joined.lines.extend(argument.lines)
         return joined
     if name == "length" and len(values) == 1 and isinstance(values[0], Map | Seq):
         return len(values[0])
     return _UNKNOWN
 
 
-def _template(node: Node, folder: Folder) -> Any:
+def _evaluate_template(node: Node, folder: Folder) -> Any:
     """Evaluate a string template. Return an ``Expression`` if an interpolated value is unknown."""
-    whole, begin = node.text or b"", node.start_byte
-    known, parts, at = True, list[str](), 0
-    for hole in (
-        each
-        for each in node.children
-        if each.type.startswith("template_") and each.type != "template_literal"
+    source, begin = node.text or b"", node.start_byte
+    is_known, parts, offset = True, list[str](), 0
+    for interpolation in (
+        child
+        for child in node.children
+        if child.type.startswith("template_") and child.type != "template_literal"
     ):
         value: Any = _UNKNOWN
-        if hole.type == "template_interpolation":
-            inner = next((each for each in hole.children if each.type == "expression"), None)
-            value = _value(inner, folder) if inner is not None else _UNKNOWN
-        parts.append(whole[at : hole.start_byte - begin].decode("utf-8", "replace"))
+        if interpolation.type == "template_interpolation":
+            inner = next((child for child in interpolation.children if child.type == "expression"), None)
+            value = _evaluate_node(inner, folder) if inner is not None else _UNKNOWN
+        parts.append(source[offset : interpolation.start_byte - begin].decode("utf-8", "replace"))
         if isinstance(value, str | int | float) and not isinstance(value, Expression):
             parts.append(str(value).lower() if isinstance(value, bool) else str(value))
         else:
-            known = False
-            parts.append(text_of(hole))
-        at = hole.end_byte - begin
-    parts.append(whole[at:].decode("utf-8", "replace"))
+            is_known = False
+            parts.append(text_of(interpolation))
+        offset = interpolation.end_byte - begin
+    parts.append(source[offset:].decode("utf-8", "replace"))
     text = "".join(parts)
     folder.steps += len(text) // 100
-    text = _heredoc(text) if node.type == "heredoc_template" else _unescaped(text[1:-1])
-    return text if known else Expression(text)
+    text = _parse_heredoc(text) if node.type == "heredoc_template" else _unescape_string(text[1:-1])
+    return text if is_known else Expression(text)
 
 
-def _plain(text: str) -> str:
+def _unescape_markers(text: str) -> str:
     """Replace Terraform's escapes ``$${`` and ``%%{``."""
     return text.replace("$${", "${").replace("%%{", "%{")
 
 
-def _heredoc(text: str) -> str:
+def _parse_heredoc(text: str) -> str:
     """The text between ``<<EOT`` and ``EOT``; after ``<<-`` without the common indentation."""
     first, _, rest = text.partition("\n")
     body = rest.rpartition("\n")[0] + "\n" if "\n" in rest else ""
-    return _plain(textwrap.dedent(body) if first.startswith("<<-") else body)
+    return _unescape_markers(textwrap.dedent(body) if first.startswith("<<-") else body)
 
 
-def _unescaped(text: str) -> str:
-    return _plain(re.sub(r"\\(.)", lambda found: _ESCAPES.get(found[1], found[0]), text))
+def _unescape_string(text: str) -> str:
+    return _unescape_markers(re.sub(r"\\(.)", lambda match: _ESCAPES.get(match[1], match[0]), text))

@@ -57,8 +57,10 @@ class HelmRelease:
 
     def at(self, *path: str | int) -> Place:
         """Return the file and line of a value in the last layer that sets it, or else in the last layer."""
-        having = [each for each in self.layers if get(each.values, *path, default=_ABSENT) is not _ABSENT]
-        return (having or self.layers)[-1].at(*path) if self.layers else self.place
+        defining_layers = [
+            layer for layer in self.layers if get(layer.values, *path, default=_ABSENT) is not _ABSENT
+        ]
+        return (defining_layers or self.layers)[-1].at(*path) if self.layers else self.place
 
 
 def merge(under: Mapping[str, Any], over: Mapping[str, Any]) -> Map:
@@ -67,8 +69,10 @@ def merge(under: Mapping[str, Any], over: Mapping[str, Any]) -> Map:
     merged.update(under)
     merged.lines.update(getattr(under, "lines", {}))
     for key, value in over.items():
-        below = merged.get(key)
-        merged[key] = merge(below, value) if isinstance(below, Map) and isinstance(value, Map) else value
+        existing = merged.get(key)
+        merged[key] = (
+            merge(existing, value) if isinstance(existing, Map) and isinstance(value, Map) else value
+        )
         merged.lines[key] = getattr(over, "lines", {}).get(key, merged.line)
     return merged
 
@@ -76,6 +80,6 @@ def merge(under: Mapping[str, Any], over: Mapping[str, Any]) -> Map:
 def merged(layers: tuple[Layer, ...]) -> Map:
     """Merge the values of all layers. Later layers take precedence."""
     values = Map()
-    for each in layers:
-        values = merge(values, each.values)
+    for layer in layers:
+        values = merge(values, layer.values)
     return values

@@ -17,7 +17,7 @@ def git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
     environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
     environment |= {"GIT_ALLOW_PROTOCOL": "none", "GIT_OPTIONAL_LOCKS": "0"}
     command = ["git", "--literal-pathspecs", "-c", "core.fsmonitor=false", *arguments]
-    done = subprocess.run(
+    process = subprocess.run(
         command,
         cwd=root,
         env=environment,
@@ -26,7 +26,7 @@ def git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
         check=False,
         timeout=_GIT_SECONDS,
     )
-    return done.stdout if done.returncode == 0 else None
+    return process.stdout if process.returncode == 0 else None
 
 
 def is_settled(root: Path, file: str) -> bool:
@@ -39,9 +39,13 @@ def is_settled(root: Path, file: str) -> bool:
         return (git(root, *arguments) or b"").decode().strip()
 
     try:
-        if not (last := line("rev-list", "-1", "HEAD", "--", file)):
+        if not (last_commit := line("rev-list", "-1", "HEAD", "--", file)):
             return False
-        later = line("rev-list", "--count", f"--max-count={_COMMITS_TO_SETTLE}", f"{last}..HEAD")
-        return later == str(_COMMITS_TO_SETTLE) or line("rev-parse", "--is-shallow-repository") == "true"
+        later_commits = line(
+            "rev-list", "--count", f"--max-count={_COMMITS_TO_SETTLE}", f"{last_commit}..HEAD"
+        )
+        return (
+            later_commits == str(_COMMITS_TO_SETTLE) or line("rev-parse", "--is-shallow-repository") == "true"
+        )
     except (OSError, subprocess.TimeoutExpired):
         return False

@@ -10,7 +10,7 @@ from clusterspec.repository.values import Document, Map, Object, get, maps
 
 _NAMESPACED = frozenset({"ClusterServiceVersion"})
 """Namespaced kinds whose name suggests that they are cluster-scoped."""
-_WHOLE = re.compile(r"Cluster[A-Z]")
+_CLUSTER_PREFIX = re.compile(r"Cluster[A-Z]")
 _CLUSTER_SCOPED = frozenset(
     {
         "APIService",
@@ -40,28 +40,30 @@ class Scopes:
 
     defined: Mapping[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
 
-    def without_wrong(self, one: Object) -> Object:
+    def without_wrong(self, obj: Object) -> Object:
         """Return the object without its namespace if its kind is cluster-scoped."""
-        if not one.namespace:
-            return one
-        scope = self.defined.get((one.group, one.kind))
-        whole = scope == "Cluster" if scope else one.kind in _CLUSTER_SCOPED or _sounds_like_all(one.kind)
-        return replace(one, namespace="") if whole else one
+        if not obj.namespace:
+            return obj
+        scope = self.defined.get((obj.group, obj.kind))
+        is_cluster_scoped = (
+            scope == "Cluster" if scope else obj.kind in _CLUSTER_SCOPED or _has_cluster_scoped_name(obj.kind)
+        )
+        return replace(obj, namespace="") if is_cluster_scoped else obj
 
 
-def _sounds_like_all(kind: str) -> bool:
-    return bool(_WHOLE.match(kind)) and kind not in _NAMESPACED
+def _has_cluster_scoped_name(kind: str) -> bool:
+    return bool(_CLUSTER_PREFIX.match(kind)) and kind not in _NAMESPACED
 
 
 def scopes(objects: Iterable[Object]) -> Scopes:
     """Read the scope of each CRD among the objects."""
     return Scopes(
         {
-            (str(one.get("spec", "group")), str(one.get("spec", "names", "kind"))): str(
-                one.get("spec", "scope")
+            (str(obj.get("spec", "group")), str(obj.get("spec", "names", "kind"))): str(
+                obj.get("spec", "scope")
             )
-            for one in objects
-            if one.kind == "CustomResourceDefinition"
+            for obj in objects
+            if obj.kind == "CustomResourceDefinition"
         }
     )
 
@@ -78,7 +80,9 @@ def bodies(body: object) -> Iterator[Map]:
     if not isinstance(body, Map) or not isinstance(body.get("kind"), str) or "apiVersion" not in body:
         return
     if body["kind"].endswith("List") and isinstance(body.get("items"), list):
-        yield from (each for each in maps(body["items"]) if isinstance(each, Map) and "kind" in each)
+        yield from (
+            manifest for manifest in maps(body["items"]) if isinstance(manifest, Map) and "kind" in manifest
+        )
     else:
         yield body
 

@@ -34,7 +34,7 @@ _FIELDS: Mapping[tuple[str, ...], str] = {
     ("openapi", "path"): DATA,
 }
 """Kustomization fields that refer to files, in lower case because Kustomize ignores the case of keys."""
-_OF_PLUGINS = {"env", "envs", "files", "path", "paths", "targetfilepath"}
+_PLUGIN_FILE_FIELDS = {"env", "envs", "files", "path", "paths", "targetfilepath"}
 _HELM = ("helmcharts", "helmchartinflationgenerator", "helmglobals")
 _REMOTE = re.compile(
     r"^(?:[a-z+]+://|[\w.-]+@[\w.-]+[:/]|[\w-]+(?:\.[\w-]+)*\.[a-z]{2,}[/:][\w.-]+/|git::)|[?&]ref=",
@@ -88,16 +88,20 @@ class Index:
         self.files = files
         self._reached: dict[tuple[str, tuple[str, ...], Ignored | None], Reach] = {}
         self.by_file: dict[str, list[Document]] = {}
-        for each in documents:
-            self.by_file.setdefault(each.file, []).append(each)
-        self._unread = {each.place.file: each for each in (*unread, *files.refused.values())}
+        for document in documents:
+            self.by_file.setdefault(document.file, []).append(document)
+        self._unread = {
+            unreadable.place.file: unreadable for unreadable in (*unread, *files.refused.values())
+        }
         self.names = {folder_of(name): name for name in files.entries if base_of(name) in NAMES}
         self.documents: dict[str, Document] = {}
         for folder, name in self.names.items():
             first = next(iter(self.by_file.get(files.real(name), ())), None)
             if first is not None and isinstance(first.body, Map):
                 self.documents[folder] = Document(files.copies.get(name, name), first.line, first.body)
-        self.own = {folder: self._own(folder, each) for folder, each in self.documents.items()}
+        self.own = {
+            folder: self._parse_kustomization(folder, document) for folder, document in self.documents.items()
+        }
 
     def of_copies(self, copies: Mapping[str, str], opened: Iterable[str]) -> Index:
         """The index of an artifact: see ``Files``."""
@@ -114,11 +118,15 @@ class Index:
 
     def tops(self) -> tuple[str, ...]:
         """Return the top-level folders: unreferenced ones except components, plus one from each reference cycle."""
-        inner = {self.files.real(each.path) for own in self.own.values() for each in own.entries}
-        whole = [folder for folder, each in self.documents.items() if each.body.get("kind") != "Component"]
-        tops = [folder for folder in whole if folder not in inner]
-        reached = {folder for top in self.documents if top not in inner for folder in self.reach(top).folders}
-        for folder in whole:
+        referenced = {self.files.real(entry.path) for parsed in self.own.values() for entry in parsed.entries}
+        non_components = [
+            folder for folder, document in self.documents.items() if document.body.get("kind") != "Component"
+        ]
+        tops = [folder for folder in non_components if folder not in referenced]
+        reached = {
+            folder for top in self.documents if top not in referenced for folder in self.reach(top).folders
+        }
+        for folder in non_components:
             if folder not in reached:
                 tops.append(folder)
                 reached |= self.reach(folder).folders
@@ -126,59 +134,61 @@ class Index:
 
     def made_up(self, folder: str, ignored: Ignored | None = None) -> Iterator[str]:
         """Yield the resources of the kustomization that Flux generates for a folder that has none."""
-        whole: set[str] = set()
+        seen: set[str] = set()
         for name in (*self.files.entries, *self.files.refused):
             if not within(name, folder) or not (name.endswith((".yaml", ".yml")) or base_of(name) in NAMES):
                 continue
             if ignored is not None and ignored(name):
                 continue
-            inner = [each for each in parents(name) if len(each) > len(folder) and each in self.names]
-            if not inner:
+            enclosing = [
+                parent for parent in parents(name) if len(parent) > len(folder) and parent in self.names
+            ]
+            if not enclosing:
                 yield name
-            elif inner[-1] not in whole:
-                whole.add(inner[-1])
-                yield inner[-1]
+            elif enclosing[-1] not in seen:
+                seen.add(enclosing[-1])
+                yield enclosing[-1]
 
     def reach(self, folder: str, more: Iterable[str] = (), ignored: Ignored | None = None) -> Reach:
         """Return the inputs for rendering a folder and ``more`` folders. ``ignored`` tests for excluded files."""
         key = (folder, tuple(more), ignored)
         if key not in self._reached:
-            self._reached[key] = self._reach(*key)
+            self._reached[key] = self._collect_inputs(*key)
         return self._reached[key]
 
-    def _reach(self, folder: str, more: tuple[str, ...], ignored: Ignored | None) -> Reach:
+    def _collect_inputs(self, folder: str, more: tuple[str, ...], ignored: Ignored | None) -> Reach:
         first = [folder] if folder in self.names else self.made_up(folder, ignored)
-        waiting = [Entry(each, RESOURCE, Place(folder or ".")) for each in (*first, *more)][::-1]
-        found = Reach()
+        waiting = [Entry(resource, RESOURCE, Place(folder or ".")) for resource in (*first, *more)][::-1]
+        inputs = Reach()
         while waiting:
             entry = waiting.pop()
             path = self.files.real(entry.path)
             if entry.role == RESOURCE and path in self.names:
-                if path in found.folders:
+                if path in inputs.folders:
                     continue
-                found.folders.add(path)
-                own = self.own.get(path, Own())
-                waiting += reversed(own.entries)
-                found.unread += own.unread
+                inputs.folders.add(path)
+                parsed = self.own.get(path, Own())
+                waiting += reversed(parsed.entries)
+                inputs.unread += parsed.unread
                 entry = Entry(self.names[path], PATCH, entry.place)
                 path = self.files.real(entry.path)
-            withheld = self._withheld(entry, path, ignored)
-            if found.problem is None and (why := withheld or self._obstacle(entry, path)):
+            withheld = self._explain_undelivered(entry, path, ignored)
+            if inputs.problem is None and (reason := withheld or self._find_obstacle(entry, path)):
                 # If the kustomization at its own path is missing, Flux generates one.
-                found.withheld = bool(withheld) and entry.path != self.names.get(folder)
-                found.problem = entry.place, COPIES.sub("", why)
+                inputs.withheld = bool(withheld) and entry.path != self.names.get(folder)
+                inputs.problem = entry.place, COPIES.sub("", reason)
             if path in self.files or path in self._unread:
-                found.files[entry.path] = found.files[path] = entry.role
-        return found
+                inputs.files[entry.path] = inputs.files[path] = entry.role
+        return inputs
 
-    def _withheld(self, entry: Entry, path: str, ignored: Ignored | None) -> str:
+    def _explain_undelivered(self, entry: Entry, path: str, ignored: Ignored | None) -> str:
         if self.files.copies and entry.path not in self.files.copies and entry.path not in self.files.folders:
             beyond = "" if COPIES.match(entry.path) else "../"
             return f"Flux does not get {beyond}{entry.path}: the artifact of its source lacks it"
         is_ignored = ignored and path in self.files and ignored(path)
         return f"Flux does not get {path}: its source ignores it" if is_ignored else ""
 
-    def _obstacle(self, entry: Entry, path: str) -> str:
+    def _find_obstacle(self, entry: Entry, path: str) -> str:
         if path in self._unread and (entry.role != DATA or path not in self.files):
             return f"it is not rendered, as {path} is unread"
         if path in self.files:
@@ -187,7 +197,7 @@ class Index:
             return ""
         if path in self.files.folders:
             return f"{path or '.'} is a folder without a kustomization"
-        if above := next((each for each in parents(path) if each in self._unread), None):
+        if above := next((parent for parent in parents(path) if parent in self._unread), None):
             return f"it is not rendered, as {above} is unread"
         return f"{path} does not exist in the repository"
 
@@ -196,58 +206,62 @@ class Index:
         texts = [self.files.glance(name) if name in self.files else None for name in reach.files]
         return None if None in texts else "\n".join(filter(None, texts))
 
-    def _own(self, folder: str, document: Document) -> Own:
-        own = Own()
+    def _parse_kustomization(self, folder: str, document: Document) -> Own:
+        parsed = Own()
         for steps, value in walk(document.body):
-            shape = tuple("*" if isinstance(each, int) else each.lower() for each in steps)
+            shape = tuple("*" if isinstance(step, int) else step.lower() for step in steps)
             if len(shape) == 1 and shape[0] in _HELM:
-                own.dropped.append(steps)
-                own.unread += _charts(document, str(steps[0]))
+                parsed.dropped.append(steps)
+                parsed.unread += _charts(document, str(steps[0]))
             elif (role := _FIELDS.get(shape)) and isinstance(value, str):
-                said = value.split("=", 1)[-1] if shape[-2:] == ("files", "*") else value
-                unread = self._entry(own, folder, said, role, document.at(*steps))
+                reference = value.split("=", 1)[-1] if shape[-2:] == ("files", "*") else value
+                unread = self._record_entry(parsed, folder, reference, role, document.at(*steps))
                 if unread is not None:
-                    own.unread.append(unread)
-                    own.dropped.append(steps[:2] if shape[-1] == "path" and role == PATCH else steps)
-        return own
+                    parsed.unread.append(unread)
+                    parsed.dropped.append(steps[:2] if shape[-1] == "path" and role == PATCH else steps)
+        return parsed
 
-    def _entry(self, own: Own, folder: str, said: str, role: str, place: Place) -> Unread | None:
+    def _record_entry(
+        self, parsed: Own, folder: str, reference: str, role: str, place: Place
+    ) -> Unread | None:
         """Record an entry, or return the reason why it must be removed."""
-        inline = "\n" in said or said.lstrip().startswith("{")
+        inline = "\n" in reference or reference.lstrip().startswith("{")
         if inline and role == PLUGIN:
-            return self._plugin(own, folder, _bodies(said), place)
+            return self._record_plugin(parsed, folder, _parse_bodies(reference), place)
         if inline and role == PATCH:
             return None
-        path = join(folder, said)
-        here = self.files.real(path) in self.files or self.files.real(path) in self.files.folders
-        is_of_another_source = not here and any(within(path, each) for each in self.files.open)
-        if is_of_another_source or (is_remote(said) and (not here or _SURELY_REMOTE.search(said))):
-            address = LOGIN.sub("", said)
-            why = f"{address} lies elsewhere, and nothing is fetched"
+        path = join(folder, reference)
+        exists = self.files.real(path) in self.files or self.files.real(path) in self.files.folders
+        is_of_another_source = not exists and any(within(path, external) for external in self.files.open)
+        if is_of_another_source or (
+            is_remote(reference) and (not exists or _SURELY_REMOTE.search(reference))
+        ):
+            address = LOGIN.sub("", reference)
+            reason = f"{address} lies elsewhere, and nothing is fetched"
             text = "" if role == DATA else address
-            return Unread(place, "rendered", why, text=text, elsewhere=True, cause="address")
+            return Unread(place, "rendered", reason, text=text, elsewhere=True, cause="address")
         if not self.files.copies and (leaves(path) or leaves(self.files.real(path))):
-            return Unread(place, "rendered", f"{said} lies outside of the repository")
-        if role == PLUGIN and here:
-            bodies = [each.body for each in self.by_file.get(self.files.real(path), ())]
-            if (unread := self._plugin(own, folder, bodies, place)) is not None:
+            return Unread(place, "rendered", f"{reference} lies outside of the repository")
+        if role == PLUGIN and exists:
+            bodies = [document.body for document in self.by_file.get(self.files.real(path), ())]
+            if (unread := self._record_plugin(parsed, folder, bodies, place)) is not None:
                 return unread
-        own.entries.append(Entry(path, role, place))
+        parsed.entries.append(Entry(path, role, place))
         return None
 
-    def _plugin(self, own: Own, folder: str, bodies: list[Any], place: Place) -> Unread | None:
+    def _record_plugin(self, parsed: Own, folder: str, bodies: list[Any], place: Place) -> Unread | None:
         """Record the files of built-in generators and transformers; any other would run a program."""
         if not bodies or any(
-            get(each, "apiVersion") != "builtin" or "Helm" in str(get(each, "kind")) for each in bodies
+            get(body, "apiVersion") != "builtin" or "Helm" in str(get(body, "kind")) for body in bodies
         ):
-            why = "it is not one of Kustomize's own generators and transformers, and no plugin is run"
-            return Unread(place, "rendered", why, text="", elsewhere=True, cause="plugin")
+            reason = "it is not one of Kustomize's own generators and transformers, and no plugin is run"
+            return Unread(place, "rendered", reason, text="", elsewhere=True, cause="plugin")
         for steps, value in walk(bodies):
-            keys = [each.lower() for each in steps if isinstance(each, str)]
-            is_file = keys and keys[-1] in _OF_PLUGINS and keys[:-1] in ([], ["replacements"])
+            keys = [step.lower() for step in steps if isinstance(step, str)]
+            is_file = keys and keys[-1] in _PLUGIN_FILE_FIELDS and keys[:-1] in ([], ["replacements"])
             if is_file and isinstance(value, str) and "\n" not in value:
-                said = value.split("=", 1)[-1] if keys[-1] == "files" else value
-                if (unread := self._entry(own, folder, said, DATA, place)) is not None:
+                reference = value.split("=", 1)[-1] if keys[-1] == "files" else value
+                if (unread := self._record_entry(parsed, folder, reference, DATA, place)) is not None:
                     return unread
         return None
 
@@ -261,49 +275,54 @@ class Index:
         partial = has_patches and bool(self.reach(folder).unread)
         if not dropped and not partial:
             return None
-        kept: dict[str, Any] = plain(body)
+        sanitized: dict[str, Any] = plain(body)
         for *above, last in reversed(dropped):
-            del get(kept, *above)[last]
+            del get(sanitized, *above)[last]
         if partial:
-            self._aim_patches(folder, kept)
+            self._add_patch_targets(folder, sanitized)
         # Kustomize rejects an empty kustomization.
-        return {"buildMetadata": ["originAnnotations"], **kept}
+        return {"buildMetadata": ["originAnnotations"], **sanitized}
 
-    def _aim_patches(self, folder: str, kept: dict[str, Any]) -> None:
+    def _add_patch_targets(self, folder: str, sanitized: dict[str, Any]) -> None:
         """Give each patch an explicit target. Without one, a patch fails if its object was removed."""
-        older = kept.pop("patchesStrategicMerge", None)
-        aimed: list[Any] = []
-        for patch in (*(older if isinstance(older, list) else ()), *get(kept, "patches", default=[])):
-            said = patch if isinstance(patch, str) else get(patch, "patch") or get(patch, "path")
-            if not isinstance(said, str) or get(patch, "target"):
-                aimed.append(patch)
+        legacy_patches = sanitized.pop("patchesStrategicMerge", None)
+        targeted: list[Any] = []
+        for patch in (
+            *(legacy_patches if isinstance(legacy_patches, list) else ()),
+            *get(sanitized, "patches", default=[]),
+        ):
+            text_or_path = patch if isinstance(patch, str) else get(patch, "patch") or get(patch, "path")
+            if not isinstance(text_or_path, str) or get(patch, "target"):
+                targeted.append(patch)
                 continue
-            written = self.by_file.get(self.files.real(join(folder, said)))
-            for body in [each.body for each in written] if written else _bodies(said):
+            written = self.by_file.get(self.files.real(join(folder, text_or_path)))
+            for body in [document.body for document in written] if written else _parse_bodies(text_or_path):
                 target = {
                     "kind": str(get(body, "kind")),
                     "name": re.escape(str(get(body, "metadata", "name"))),
                 }
-                aimed.append({"target": target, "patch": yaml.safe_dump(plain(body))})
-        kept["patches"] = aimed
+                targeted.append({"target": target, "patch": yaml.safe_dump(plain(body))})
+        sanitized["patches"] = targeted
 
 
 def of_documents(documents: Iterable[Document]) -> Index:
     """The index of a repository of which only these documents are known."""
-    every = tuple(documents)
-    return Index(Files(Path(os.devnull), tuple(sorted({each.file for each in every}))), every)
+    all_documents = tuple(documents)
+    return Index(
+        Files(Path(os.devnull), tuple(sorted({document.file for document in all_documents}))), all_documents
+    )
 
 
-def _bodies(text: str) -> list[Any]:
-    return [each.body for each in yamls.documents("", text)[0]]
+def _parse_bodies(text: str) -> list[Any]:
+    return [document.body for document in yamls.documents("", text)[0]]
 
 
 def _charts(document: Document, key: str) -> Iterator[Unread]:
-    for at, chart in enumerate(get(document.body, key, default=[])):
+    for index, chart in enumerate(get(document.body, key, default=[])):
         name = str(get(chart, "name") or get(chart, "chartName"))
-        why = f"the Helm chart {name} is rendered by Kustomize from elsewhere, and nothing is fetched"
+        reason = f"the Helm chart {name} is rendered by Kustomize from elsewhere, and nothing is fetched"
         if get(chart, "repo") or get(chart, "chartRepoUrl"):
-            yield Unread(document.at(key, at), "rendered", why, text=name, cause="chart")
+            yield Unread(document.at(key, index), "rendered", reason, text=name, cause="chart")
 
 
 def is_remote(entry: str) -> bool:

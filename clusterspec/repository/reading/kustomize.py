@@ -70,11 +70,11 @@ def find(documents: Iterable[Document]) -> Kustomizations:
     """The kustomizations among the documents."""
     known = of_documents(documents)
     refers = {
-        folder: frozenset(each.path for each in own.entries if each.path in known.documents)
-        for folder, own in known.own.items()
+        folder: frozenset(entry.path for entry in parsed.entries if entry.path in known.documents)
+        for folder, parsed in known.own.items()
     }
     return Kustomizations(
-        known.documents, refers, tuple(each for own in known.own.values() for each in own.unread)
+        known.documents, refers, tuple(entry for parsed in known.own.values() for entry in parsed.unread)
     )
 
 
@@ -134,14 +134,14 @@ class Renderer:
         for name in reach.files:
             if name in self._files.copies or not self._files.copies:
                 self._stage(name)
-        question = json.dumps(self._around(folder, spec or {}, ignored), ensure_ascii=False)
-        if question not in self._renders:
+        wrapper_json = json.dumps(self._build_wrapper(folder, spec or {}, ignored), ensure_ascii=False)
+        if wrapper_json not in self._renders:
             # The wrapper must be outside the copy; otherwise a root kustomization would contain its own wrapper.
             place = self.scratch / f"around-{len(self._renders)}"
             place.mkdir()
-            (place / NAMES[0]).write_text(question, encoding="utf-8", errors="surrogateescape")
-            self._renders[question] = self.runner.submit(lambda: self._run(place))
-        return self._renders[question]
+            (place / NAMES[0]).write_text(wrapper_json, encoding="utf-8", errors="surrogateescape")
+            self._renders[wrapper_json] = self.runner.submit(lambda: self._run(place))
+        return self._renders[wrapper_json]
 
     def _stage(self, name: str) -> None:
         folder = self._files.real(folder_of(name))
@@ -160,55 +160,59 @@ class Renderer:
             _write(place, kept)
 
     def _components(self, folder: str, spec: Mapping[str, Any]) -> list[str]:
-        named = [join(folder, str(each)) for each in get(spec, "components", default=[])]
+        components = [join(folder, str(component)) for component in get(spec, "components", default=[])]
         lenient = spec.get("ignoreMissingComponents") is True
         return [
-            each
-            for each in named
-            if not lenient or leaves(each) or self._files.real(each) in self._files.folders
+            component
+            for component in components
+            if not lenient or leaves(component) or self._files.real(component) in self._files.folders
         ]
 
-    def _around(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None) -> dict[str, Any]:
+    def _build_wrapper(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None) -> dict[str, Any]:
         """Build the wrapper kustomization for a folder."""
-        around: dict[str, Any] = {"buildMetadata": ["originAnnotations"]}
+        wrapper: dict[str, Any] = {"buildMetadata": ["originAnnotations"]}
         if folder not in self.known.names:
-            around["resources"] = [f"../{COPY}/{each}" for each in self.known.made_up(folder, ignored)]
-            around = _changed(around, spec, [f"../{COPY}/{each}" for each in self._components(folder, spec)])
+            wrapper["resources"] = [f"../{COPY}/{entry}" for entry in self.known.made_up(folder, ignored)]
+            wrapper = _apply_overrides(
+                wrapper, spec, [f"../{COPY}/{entry}" for entry in self._components(folder, spec)]
+            )
         else:
             # Kustomize builds a Component by itself, but does not take one as a resource.
             document = self.known.documents.get(folder)
             is_component = document is not None and get(document.body, "kind") == "Component"
-            around["components" if is_component else "resources"] = [f"../{self._twin(folder, spec)}"]
+            wrapper["components" if is_component else "resources"] = [
+                f"../{self._stage_with_overrides(folder, spec)}"
+            ]
         if labels := get(spec, "commonMetadata", "labels", default={}):
-            around["labels"] = [{"pairs": plain(labels)}]
+            wrapper["labels"] = [{"pairs": plain(labels)}]
         if annotations := get(spec, "commonMetadata", "annotations", default={}):
-            around["commonAnnotations"] = plain(annotations)
-        return around
+            wrapper["commonAnnotations"] = plain(annotations)
+        return wrapper
 
-    def _twin(self, folder: str, spec: Mapping[str, Any]) -> str:
+    def _stage_with_overrides(self, folder: str, spec: Mapping[str, Any]) -> str:
         """Stage a folder with the Flux overrides applied, and return its path relative to the scratch folder."""
         staged = f"{COPY}/{folder}".rstrip("/")
         up = "../" * staged.count("/")
-        components = [f"{up or f'../{COPY}/'}{each}" for each in self._components(folder, spec)]
-        if folder not in self.known.documents or not _changed({}, spec, components):
+        components = [f"{up or f'../{COPY}/'}{entry}" for entry in self._components(folder, spec)]
+        if folder not in self.known.documents or not _apply_overrides({}, spec, components):
             return staged
         own = self.known.harmless(folder) or plain(self.known.documents[folder].body)
-        changed = _changed(own, spec, components)
+        changed = _apply_overrides(own, spec, components)
         name = f"{staged}.flux-{hashlib.sha256(json.dumps(changed).encode()).hexdigest()[:12]}"
         twin = self.scratch / name
         if not twin.exists():
             twin.mkdir()
-            for each in (self.scratch / staged).iterdir():
-                if each.name not in NAMES:
-                    (twin / each.name).symlink_to(each)
+            for entry in (self.scratch / staged).iterdir():
+                if entry.name not in NAMES:
+                    (twin / entry.name).symlink_to(entry)
             _write(twin / NAMES[0], changed)
         return name
 
     def _run(self, place: Path) -> Rendered:
-        done = self.runner.run("kustomize", ["--load-restrictor=LoadRestrictionsNone", str(place)])
-        return Rendered(error=self._said(done.error, place)) if done.error else done
+        output = self.runner.run("kustomize", ["--load-restrictor=LoadRestrictionsNone", str(place)])
+        return Rendered(error=self._extract_cause(output.error, place)) if output.error else output
 
-    def _said(self, message: str, place: Path) -> str:
+    def _extract_cause(self, message: str, place: Path) -> str:
         """Extract the root cause from a Kustomize error, with paths relative to the repository."""
         lines = [line for line in message.splitlines() if line.strip() and not line.startswith("#")]
         message = re.sub(r"^[Ee]rror: ", "", COPIES.sub("", _TWIN.sub("", lines[0] if lines else "")))
@@ -219,7 +223,7 @@ class Renderer:
         causes = re.split(
             r"accumulating resources from '[^']*': |accumulating resources: |accumulation err='", message
         )
-        last = next((each.strip(" ':") for each in reversed(causes) if each.strip(" ':")), message)
+        last = next((cause.strip(" ':") for cause in reversed(causes) if cause.strip(" ':")), message)
         last = re.sub(r"^(?:read|couldn't make target for path) .*?is a directory': ", "", last)
         return unquoted(last.replace("../", "")) or "kustomize failed without a message"
 
@@ -235,28 +239,34 @@ def _write(place: Path, kustomization: Mapping[str, Any]) -> None:
     )
 
 
-def _changed(own: dict[str, Any], spec: Mapping[str, Any], components: list[str]) -> dict[str, Any]:
+def _apply_overrides(
+    original: dict[str, Any], spec: Mapping[str, Any], components: list[str]
+) -> dict[str, Any]:
     """Return a kustomization with the overrides from a Flux Kustomization's spec applied."""
-    changed = dict(own)
-    for ours, flux in (("namespace", "targetNamespace"), ("namePrefix",) * 2, ("nameSuffix",) * 2):
-        if isinstance(spec.get(flux), str) and spec[flux]:
-            changed[ours] = spec[flux]
+    changed = dict(original)
+    for kustomize_key, flux_key in (
+        ("namespace", "targetNamespace"),
+        ("namePrefix",) * 2,
+        ("nameSuffix",) * 2,
+    ):
+        if isinstance(spec.get(flux_key), str) and spec[flux_key]:
+            changed[kustomize_key] = spec[flux_key]
     # Flux patches are always inline. Drop `path`, which Kustomize would open or fetch.
     patches = [
-        {key: plain(each[key]) for key in ("patch", "target") if key in each}
-        for each in maps(spec.get("patches"))
+        {key: plain(entry[key]) for key in ("patch", "target") if key in entry}
+        for entry in maps(spec.get("patches"))
     ]
     for key, more in (("patches", patches), ("components", components)):
         if more:
-            changed[key] = [*get(own, key, default=[]), *more]
+            changed[key] = [*get(original, key, default=[]), *more]
     if overrides := plain(list(maps(spec.get("images")))):
-        images = {str(each.get("name")): dict(each) for each in maps(own.get("images"))}
-        for each in overrides:
-            image = images.setdefault(str(each.get("name")), {})
-            if each.get("newTag") or each.get("digest"):
+        images = {str(entry.get("name")): dict(entry) for entry in maps(original.get("images"))}
+        for entry in overrides:
+            image = images.setdefault(str(entry.get("name")), {})
+            if entry.get("newTag") or entry.get("digest"):
                 image.pop("newTag", None)
                 image.pop("digest", None)
-            image.update(each)
+            image.update(entry)
         changed["images"] = list(images.values())
     return changed
 
@@ -268,11 +278,14 @@ def objects(
     for body in parsed:
         if not isinstance(body, Map) or not isinstance(body.get("kind"), str):
             continue
-        origin = _origin(body)
-        file, made_in = _inside(origin.get("path", "")), _inside(origin.get("configuredIn", ""))
+        origin = _pop_origin(body)
+        file, generated_in = (
+            _to_repository_path(origin.get("path", "")),
+            _to_repository_path(origin.get("configuredIn", "")),
+        )
         if files:
-            file, made_in = files.real(file), files.copies.get(made_in, made_in)
-        source = _source(body, file, sources) if file else None
+            file, generated_in = files.real(file), files.copies.get(generated_in, generated_in)
+        source = _find_source_document(body, file, sources) if file else None
         yield Object(
             api_version=str(body.get("apiVersion", "")),
             kind=body["kind"],
@@ -280,17 +293,17 @@ def objects(
             name=str(get(body, "metadata", "name", default="")),
             body=body,
             source=source,
-            generated_in=made_in or (file if source is None else ""),
+            generated_in=generated_in or (file if source is None else ""),
             renderer=renderer,
         )
 
 
-def _inside(path: str) -> str:
+def _to_repository_path(path: str) -> str:
     """A path from Kustomize, relative to the repository."""
     return join("", _TWIN.sub("", path).removeprefix(f"../{COPY}/")) if path else ""
 
 
-def _origin(body: Map) -> dict[str, str]:
+def _pop_origin(body: Map) -> dict[str, str]:
     """Remove the origin annotation from an object and parse it."""
     annotations = get(body, "metadata", "annotations")
     if not isinstance(annotations, Map) or ORIGIN not in annotations:
@@ -306,21 +319,21 @@ def _origin(body: Map) -> dict[str, str]:
     }
 
 
-def _source(body: Map, file: str, sources: Mapping[str, list[Document]]) -> Document | None:
+def _find_source_document(body: Map, file: str, sources: Mapping[str, list[Document]]) -> Document | None:
     """The document of this object in its file: with its kind, and the same or a similar name."""
-    same = [each for each in sources.get(file, ()) if each.body.get("kind") == body["kind"]]
+    candidates = [document for document in sources.get(file, ()) if document.body.get("kind") == body["kind"]]
     name = str(get(body, "metadata", "name", default=""))
     namespace = get(body, "metadata", "namespace")
-    same.sort(key=lambda each: get(each.body, "metadata", "namespace") != namespace)
-    for fits in (
-        lambda own: own == name,
-        lambda own: own and (name.startswith(own) or name.endswith(own)),
-        lambda own: bool(own) and own in name,
+    candidates.sort(key=lambda document: get(document.body, "metadata", "namespace") != namespace)
+    for matches in (
+        lambda written_name: written_name == name,
+        lambda written_name: written_name and (name.startswith(written_name) or name.endswith(written_name)),
+        lambda written_name: bool(written_name) and written_name in name,
         lambda _: True,
     ):
-        for each in same:
-            if fits(str(get(each.body, "metadata", "name", default=""))):
-                return each
+        for document in candidates:
+            if matches(str(get(document.body, "metadata", "name", default=""))):
+                return document
     return None
 
 

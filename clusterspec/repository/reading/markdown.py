@@ -40,7 +40,7 @@ def read(files: Files) -> tuple[Text, ...]:
 
 def opened(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
     """Return the parsed Markdown files and the unreadable ones."""
-    found: list[Text] = []
+    documents: list[Text] = []
     unread: list[Unread] = []
     for name in files.ending(".md", ".markdown"):
         if HIDDEN.search(name):
@@ -50,18 +50,18 @@ def opened(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
         except (OSError, limits.Beyond) as error:
             unread.append(files.failure(name, "markdown", error))
         else:
-            found.append(Text(name, tuple(_lines(text))))
-    return tuple(found), tuple(unread)
+            documents.append(Text(name, tuple(_parse_lines(text))))
+    return tuple(documents), tuple(unread)
 
 
-def _lines(text: str) -> Iterator[Line]:
+def _parse_lines(text: str) -> Iterator[Line]:
     heading, fence = "", ""
     for number, line in enumerate(text.splitlines(), 1):
-        opened = _FENCE.match(line)
-        if opened and (not fence or opened[1].startswith(fence)):
-            fence = "" if fence else opened[1]
+        fence_match = _FENCE.match(line)
+        if fence_match and (not fence or fence_match[1].startswith(fence)):
+            fence = "" if fence else fence_match[1]
             yield Line(number, line, heading, fenced=True)
             continue
-        if not fence and (found := _HEADING.match(line)):
-            heading = found[1].strip().rstrip("#").strip()
+        if not fence and (heading_match := _HEADING.match(line)):
+            heading = heading_match[1].strip().rstrip("#").strip()
         yield Line(number, line, heading, fenced=bool(fence))

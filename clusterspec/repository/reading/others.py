@@ -15,7 +15,7 @@ from clusterspec.repository.reading.rendering import Rendering
 from clusterspec.repository.reading.sources import address
 from clusterspec.repository.values import Object, Place, Unread, get
 
-_MOST_ROUNDS = 10
+_MAX_NESTING = 10
 """Maximum nesting depth of the app-of-apps pattern."""
 
 
@@ -46,10 +46,12 @@ class Others:
     @property
     def unused(self) -> list[Object]:
         """The objects that neither Flux nor an Application is known to apply."""
-        rendered = (one for folder, found in self._tops.items() if folder not in self._taken for one in found)
-        return [*rendered, *(one for one in self._written if one.file not in self._rendering.used)]
+        rendered = (
+            obj for folder, objects in self._tops.items() if folder not in self._taken for obj in objects
+        )
+        return [*rendered, *(obj for obj in self._written if obj.file not in self._rendering.used)]
 
-    def read(self, of_flux: Iterable[Object], *, tell: bool) -> None:
+    def read(self, flux_objects: Iterable[Object], *, tell: bool) -> None:
         """Render all remaining folders and charts.
 
         With ``report_errors``, a folder that Kustomize rejects is reported as unread. Otherwise its files are used as
@@ -57,70 +59,78 @@ class Others:
         """
         inflated = set(self._rendering.folders)
         tops = (
-            each for each in self._known.tops() if each not in inflated and not NOT_APPLIED.search(f"{each}/")
+            top for top in self._known.tops() if top not in inflated and not NOT_APPLIED.search(f"{top}/")
         )
         self._tops = self._rendering.standalone(tops, tell=tell)
-        self._follow([*of_flux, *(one for one in self.unused if not NOT_APPLIED.search(one.file))])
+        self._follow_applications(
+            [*flux_objects, *(obj for obj in self.unused if not NOT_APPLIED.search(obj.file))]
+        )
         for folder in sorted(self._rendering.folders):
             if (document := self._known.documents.get(folder)) is not None:
-                found = list(charts.of_kustomization(document, self._helm.own, self._known.by_file))
+                chart_releases = list(charts.of_kustomization(document, self._helm.own, self._known.by_file))
                 applied = folder in inflated or any(
-                    folder in self._known.reach(top).folders for top in self._taken if found
+                    folder in self._known.reach(top).folders for top in self._taken if chart_releases
                 )
-                (self.releases if applied else self.unused_releases).extend(self._helm.rendered(found))
+                (self.releases if applied else self.unused_releases).extend(
+                    self._helm.rendered(chart_releases)
+                )
         for folder, chart in sorted(self._helm.own.items()):
             is_library = get(chart.document.body, "type") == "library"
             if folder not in self._helm.used and not is_library and not NOT_APPLIED.search(f"{folder}/"):
-                by = charts.named_chart(chart.name, chart.document)
-                alone = charts.asked(by, folder, chart.version, chart.document.at(), (), local=chart)
-                (release,) = self._helm.rendered([alone])
+                chart_object = charts.named_chart(chart.name, chart.document)
+                standalone = charts.asked(
+                    chart_object, folder, chart.version, chart.document.at(), (), local=chart
+                )
+                (release,) = self._helm.rendered([standalone])
                 self.unused_releases.append(release)
-                self._follow(release.rendered or ())
+                self._follow_applications(release.rendered or ())
 
-    def _follow(self, objects: Iterable[Object]) -> None:
+    def _follow_applications(self, objects: Iterable[Object]) -> None:
         """Read the sources of the Applications among the objects, recursively."""
         files = self._known.files
         folders = files.folders
         waiting = list(objects)
-        for _ in range(_MOST_ROUNDS):
+        for _ in range(_MAX_NESTING):
             sources = [
-                each
-                for one in waiting
-                if argo.is_application(one)
-                for each in argo.sources(one, folders, files)
+                source
+                for obj in waiting
+                if argo.is_application(obj)
+                for source in argo.sources(obj, folders, files)
             ]
-            here = (each for each in sources if not each.text("chart") and each.path in folders - {""})
-            self._own.update(address(each.text("repoURL")) for each in here)
+            local_sources = (
+                source for source in sources if not source.text("chart") and source.path in folders - {""}
+            )
+            self._own.update(address(source.text("repoURL")) for source in local_sources)
             synced: list[Synced] = []
             for source in sources:
                 if (
                     key := (source.at(), f"{source.name} {source.namespace} {source.body}")
                 ) not in self._seen:
                     self._seen.add(key)
-                    synced.append(self._synced(source))
-            releases = list(self._helm.rendered([each.release for each in synced if each.release]))
+                    synced.append(self._collect_output(source))
+            releases = list(self._helm.rendered([output.release for output in synced if output.release]))
             rendered = iter(releases)
             self.synced += (
-                replace(each, release=next(rendered)) if each.release else each for each in synced
+                replace(output, release=next(rendered)) if output.release else output for output in synced
             )
             self.releases += releases
             waiting = [
-                *(one for each in synced for one in each.objects),
-                *(one for each in releases for one in each.rendered or ()),
+                *(obj for output in synced for obj in output.objects),
+                *(obj for release in releases for obj in release.rendered or ()),
             ]
 
-    def _synced(self, source: Source) -> Synced:
+    def _collect_output(self, source: Source) -> Synced:
         objects_before, unread_before = len(self.applied), len(self._rendering.unread)
-        release = next(iter(self._source(source)), None)
+        release = next(iter(self._read_source(source)), None)
         whole = all(unread.cause == "chart" for unread in self._rendering.unread[unread_before:])
         return Synced(source, tuple(self.applied[objects_before:]), release, whole)
 
-    def _source(self, source: Source) -> list[HelmRelease]:
+    def _read_source(self, source: Source) -> list[HelmRelease]:
         """Read a source; return its release if it is a chart."""
         url, files = source.text("repoURL"), self._known.files
         path = files.real(source.path)
         if argo.OPEN in url + source.text("chart") + path:
-            self._list(
+            self._record_unread(
                 source,
                 "path",
                 "what its generator makes of it is not known",
@@ -128,42 +138,46 @@ class Others:
                 elsewhere=True,
             )
         elif source.text("chart") or (url.startswith("oci://") and not path):
-            return self._release(source, None)
+            return self._read_chart_source(source, None)
         elif address(url) not in self._own and (path or self._own):
             self.foreign.append(source)
             if "path" in source.body:
-                why = f"its source {address(url)} is another repository"
-                self._list(source, "repoURL", why, f"{url} {path}", elsewhere=True)
+                reason = f"its source {address(url)} is another repository"
+                self._record_unread(source, "repoURL", reason, f"{url} {path}", elsewhere=True)
         elif "path" not in source.body:
             pass  # A `ref` source only provides values files to another source.
         elif path not in files.folders:
-            self._list(
+            self._record_unread(
                 source, "path", f"the path {path} of {source.object} is no folder of the repository", None
             )
         elif "plugin" in source.body and path not in self._known.names and path not in self._helm.own:
-            self._list(source, "plugin", "a plugin renders it, and none is run", None)
+            self._record_unread(source, "plugin", "a plugin renders it, and none is run", None)
         elif path in self._helm.own and path not in self._known.names:
-            return self._release(source, path)
+            return self._read_chart_source(source, path)
         else:
-            found = self._kustomized(source, path) if path in self._known.names else self._plain(source, path)
-            placed = (replace(one, namespace=one.namespace or source.namespace) for one in found)
+            objects = (
+                self._render_kustomization(source, path)
+                if path in self._known.names
+                else self._read_directory(source, path)
+            )
+            placed = (replace(obj, namespace=obj.namespace or source.namespace) for obj in objects)
             self.applied += map(self._rendering.scopes.without_wrong, placed)
         return []
 
-    def _release(self, source: Source, path: str | None) -> list[HelmRelease]:
+    def _read_chart_source(self, source: Source, path: str | None) -> list[HelmRelease]:
         if path is not None and argo.has_open_values(source):
             # With its defaults alone, a chart of the repository would yield other objects.
-            self._list(source, "helm", "its values are a template that is not expanded", None)
+            self._record_unread(source, "helm", "its values are a template that is not expanded", None)
             self._helm.used.add(path)
             return []
         lenient = get(source.body, "helm", "ignoreMissingValueFiles") is True
         for name, place in argo.value_files(source):
             if name not in self._known.files and not lenient:
-                why = f"its values {name} are not in the repository"
-                self._rendering.lacks(Unread(place, "rendered", why, name, elsewhere=True))
+                reason = f"its values {name} are not in the repository"
+                self._rendering.lacks(Unread(place, "rendered", reason, name, elsewhere=True))
         return [argo.release(source, None if path is None else self._helm.own[path], self._known.by_file)]
 
-    def _kustomized(self, source: Source, path: str) -> tuple[Object, ...]:
+    def _render_kustomization(self, source: Source, path: str) -> tuple[Object, ...]:
         self._taken.add(path)
         spec, renderer = argo.changes(source), self._rendering.renderer
         if not spec and path in self._tops:
@@ -171,20 +185,24 @@ class Others:
         rendered = renderer.ask(path, spec).result()
         if not self._rendering.account(path, renderer.reach(path, spec), rendered):
             return ()
-        found = self._rendering.objects(rendered.text, path or ".", source.at("path"))
-        self._rendering.renders.append(Render(path, found))
-        return found
+        objects = self._rendering.objects(rendered.text, path or ".", source.at("path"))
+        self._rendering.renders.append(Render(path, objects))
+        return objects
 
-    def _plain(self, source: Source, path: str) -> list[Object]:
+    def _read_directory(self, source: Source, path: str) -> list[Object]:
         real = replace(source, body={**source.body, "path": path})
-        found = [one for one in self._written if argo.takes(real, one.file)]
+        objects = [obj for obj in self._written if argo.takes(real, obj.file)]
         if any(folder_of(name) == path for name in self._known.files.ending(".jsonnet")):
-            self._list(source, "path", f"the path {path or '.'} has Jsonnet, which is not run", None)
-        elif not found:
-            self._list(source, "path", f"the path {path or '.'} of {source.object} has no manifest", "")
-        self._rendering.used |= {one.file: "resource" for one in found}
-        return found
+            self._record_unread(source, "path", f"the path {path or '.'} has Jsonnet, which is not run", None)
+        elif not objects:
+            self._record_unread(
+                source, "path", f"the path {path or '.'} of {source.object} has no manifest", ""
+            )
+        self._rendering.used |= {obj.file: "resource" for obj in objects}
+        return objects
 
-    def _list(self, source: Source, key: str, why: str, text: str | None, *, elsewhere: bool = False) -> None:
+    def _record_unread(
+        self, source: Source, key: str, reason: str, text: str | None, *, elsewhere: bool = False
+    ) -> None:
         cause = "source" if key == "repoURL" else ""
-        self._rendering.lacks(Unread(source.at(key), "rendered", why, text, elsewhere, cause))
+        self._rendering.lacks(Unread(source.at(key), "rendered", reason, text, elsewhere, cause))

@@ -21,11 +21,11 @@ from clusterspec.repository.reading import limits
 from clusterspec.repository.values import Place
 
 T = TypeVar("T")
-_NOWHERE = "http://127.0.0.1:99999"
+_INVALID_PROXY = "http://127.0.0.1:99999"
 """A proxy with a port that cannot exist: a request fails before anything is dialled."""
 INSTALL = "must be on the PATH"
 """Part of the error message for a missing program."""
-_LONGEST_ERROR = 4096
+_MAX_ERROR_BYTES = 4096
 
 
 class Missing(Exception):
@@ -45,8 +45,8 @@ def command(program: str) -> tuple[str, ...]:
     """Return the command prefix that renders a folder with "kustomize" or "helm". Raises ``Missing``."""
     verb = {"kustomize": "build", "helm": "template"}[program]
     # `make setup` installs both programs next to the Python interpreter.
-    if found := shutil.which(program) or shutil.which(program, path=Path(sys.executable).parent):
-        return os.path.abspath(found), verb  # noqa: PTH100 - a link keeps its name
+    if executable := shutil.which(program) or shutil.which(program, path=Path(sys.executable).parent):
+        return os.path.abspath(executable), verb  # noqa: PTH100 - a link keeps its name
     from clusterspec.inventory.problem import Problem  # noqa: PLC0415 - slow to import, and rarely needed
     from clusterspec.provisioning.lab.artifacts import conda  # noqa: PLC0415
 
@@ -79,28 +79,28 @@ class Runner:
         """Kill the running processes and cancel pending work."""
         with self._lock:
             self._closed = True
-            for each in self._running:
-                each.kill()
+            for process in self._running:
+                process.kill()
         self._pool.shutdown(wait=True, cancel_futures=True)
 
     def run(self, program: str, arguments: Sequence[str]) -> Rendered:
         """The output of a program, or the text of its error."""
-        words = self._command(program)
-        if isinstance(words, Missing):
-            return Rendered(error=str(words))
+        argv = self._command(program)
+        if isinstance(argv, Missing):
+            return Rendered(error=str(argv))
         with (
-            tempfile.TemporaryFile(dir=self._folder) as out,
-            tempfile.TemporaryFile(dir=self._folder) as said,
+            tempfile.TemporaryFile(dir=self._folder) as stdout,
+            tempfile.TemporaryFile(dir=self._folder) as stderr,
         ):
             with self._lock:
                 if self._closed:
                     return Rendered(error="the run was interrupted")
                 try:
                     child = subprocess.Popen(
-                        [*words, *arguments],
+                        [*argv, *arguments],
                         stdin=subprocess.DEVNULL,
-                        stdout=out,
-                        stderr=said,
+                        stdout=stdout,
+                        stderr=stderr,
                         env=self._environment(),
                     )
                 except (OSError, ValueError) as error:
@@ -108,14 +108,14 @@ class Runner:
                 self._running.add(child)
             if self._wait(child):
                 return Rendered(error=f"it was not rendered within {limits.RENDER_SECONDS} seconds")
-            return _result(program, child.returncode, out, said)
+            return _read_result(program, child.returncode, stdout, stderr)
 
     def _wait(self, child: subprocess.Popen[bytes]) -> bool:
         """Wait for a child process to exit, and return whether it timed out."""
-        _confine(child.pid)
-        late = threading.Event()
+        _set_resource_limits(child.pid)
+        timed_out = threading.Event()
         # With a timeout, Popen.wait would poll.
-        timer = threading.Timer(limits.RENDER_SECONDS, lambda: (late.set(), child.kill()))
+        timer = threading.Timer(limits.RENDER_SECONDS, lambda: (timed_out.set(), child.kill()))
         timer.start()
         try:
             child.wait()
@@ -123,7 +123,7 @@ class Runner:
             timer.cancel()
             with self._lock:
                 self._running.discard(child)
-        return late.is_set()
+        return timed_out.is_set()
 
     def _command(self, program: str) -> tuple[str, ...] | Missing:
         with self._lookup_lock:
@@ -136,29 +136,31 @@ class Runner:
 
     def _environment(self) -> dict[str, str]:
         """Return the user's environment, which version manager shims need, without network, plugins or cluster."""
-        kept = {
+        inherited = {
             name: value
             for name, value in os.environ.items()
             if not name.upper().endswith("_PROXY") and not name.startswith(("HELM_", "KUSTOMIZE_", "GIT_"))
         }
-        nothing = str(self._folder / "nothing")
-        return kept | {
-            **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"), _NOWHERE),
-            **dict.fromkeys(("HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "KUBECONFIG"), nothing),
+        missing_path = str(self._folder / "nothing")
+        return inherited | {
+            **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"), _INVALID_PROXY),
+            **dict.fromkeys(
+                ("HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "KUBECONFIG"), missing_path
+            ),
             "GIT_ALLOW_PROTOCOL": "none",
             # Several renders run at once, so extra threads would only waste CPU time.
             "GOMAXPROCS": "1",
         }
 
 
-def _result(program: str, status: int, out: IO[bytes], said: IO[bytes]) -> Rendered:
-    if os.fstat(out.fileno()).st_size >= limits.LARGEST_RENDER:
+def _read_result(program: str, status: int, stdout: IO[bytes], stderr: IO[bytes]) -> Rendered:
+    if os.fstat(stdout.fileno()).st_size >= limits.LARGEST_RENDER:
         return Rendered(error=f"its render is above the limit of {limits.LARGEST_RENDER >> 20} MiB")
-    out.seek(0)
-    said.seek(0)
+    stdout.seek(0)
+    stderr.seek(0)
     if status == 0:
-        return Rendered(out.read().decode("utf-8", "replace"))
-    message = said.read(_LONGEST_ERROR).decode("utf-8", "replace")
+        return Rendered(stdout.read().decode("utf-8", "replace"))
+    message = stderr.read(_MAX_ERROR_BYTES).decode("utf-8", "replace")
     if "out of memory" in message or "cannot allocate memory" in message:
         message = f"its render is above the limit of {limits.RENDER_MEMORY >> 20} MiB of memory"
     if status in (-signal.SIGKILL, -signal.SIGXCPU):
@@ -168,13 +170,13 @@ def _result(program: str, status: int, out: IO[bytes], said: IO[bytes]) -> Rende
     return Rendered(error=message.strip() or f"{program} ended with the status {status}")
 
 
-def _confine(pid: int) -> None:
+def _set_resource_limits(pid: int) -> None:
     """Set resource limits on a child, so that the kernel enforces them even if this process is killed."""
     if sys.platform == "linux":
-        for kind, most in (
+        for kind, limit in (
             (resource.RLIMIT_CPU, limits.RENDER_PROCESSOR_SECONDS),
             (resource.RLIMIT_DATA, limits.RENDER_MEMORY),
             (resource.RLIMIT_FSIZE, limits.LARGEST_RENDER),
         ):
             with contextlib.suppress(OSError, ValueError):  # The child has exited, or has a lower limit.
-                resource.prlimit(pid, kind, (most, most))
+                resource.prlimit(pid, kind, (limit, limit))

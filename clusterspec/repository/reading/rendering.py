@@ -28,9 +28,9 @@ class Rendering:
         self.renders: list[Render] = []
         self.unread: list[Unread] = []
         self._sources: dict[str, list[Document]] = {}
-        for one in written:
-            if one.source is not None:
-                self._sources.setdefault(one.source.file, []).append(one.source)
+        for obj in written:
+            if obj.source is not None:
+                self._sources.setdefault(obj.source.file, []).append(obj.source)
 
     def lacks(self, unread: Unread) -> None:
         """Record an unreadable input."""
@@ -44,10 +44,10 @@ class Rendering:
         renderer: its Flux Kustomization. fallback: the place of an error in a folder without a kustomization.
         """
         # Patches of removed entries had no effect, so they do not count as used.
-        whole = not reach.unread or bool(rendered.error)
-        self.used |= {name: role for name, role in reach.files.items() if whole or role != PATCH}
+        is_complete = not reach.unread or bool(rendered.error)
+        self.used |= {name: role for name, role in reach.files.items() if is_complete or role != PATCH}
         self.folders |= reach.folders
-        self.unread += (replace(each, renderer=renderer) for each in reach.unread)
+        self.unread += (replace(unread, renderer=renderer) for unread in reach.unread)
         if rendered.error:
             place = rendered.place or kustomize.place_of_error(folder, rendered.error, self.known)
             place = fallback if fallback is not None and place.file not in self.files else place
@@ -59,13 +59,13 @@ class Rendering:
 
     def standalone(self, folders: Iterable[str], *, tell: bool) -> dict[str, tuple[Object, ...]]:
         """Render folders that Flux does not apply. With ``tell``, a failed render is reported as unread."""
-        found: dict[str, tuple[Object, ...]] = {}
-        for folder, answer in {each: self.renderer.ask(each) for each in folders}.items():
-            rendered = answer.result()
+        objects: dict[str, tuple[Object, ...]] = {}
+        for folder, future in {path: self.renderer.ask(path) for path in folders}.items():
+            rendered = future.result()
             if (tell or not rendered.error) and self.account(folder, self.known.reach(folder), rendered):
-                found[folder] = self.objects(rendered.text, folder or ".", Place(self.known.names[folder]))
-                self.renders.append(Render(folder, found[folder]))
-        return found
+                objects[folder] = self.objects(rendered.text, folder or ".", Place(self.known.names[folder]))
+                self.renders.append(Render(folder, objects[folder]))
+        return objects
 
     def objects(
         self, text: str, renderer: str, place: Place, files: Files | None = None
@@ -74,8 +74,8 @@ class Rendering:
         try:
             parsed = [body for _, body in yamls.parse(text)]
         except yaml.YAMLError as error:
-            why = f"what was rendered for {renderer} is not read: {yamls.why('', error)}"
-            self.lacks(Unread(place, "rendered", why, text, renderer=renderer))
+            reason = f"what was rendered for {renderer} is not read: {yamls.why('', error)}"
+            self.lacks(Unread(place, "rendered", reason, text, renderer=renderer))
             return ()
-        found = kustomize.objects(parsed, self._sources, renderer, files or self.files)
-        return tuple(map(self.scopes.without_wrong, found))
+        objects = kustomize.objects(parsed, self._sources, renderer, files or self.files)
+        return tuple(map(self.scopes.without_wrong, objects))

@@ -18,26 +18,26 @@ _DEPENDS = 'spec{} spec.dependsOn[] spec.dependsOn.*{} spec.timeout" spec.interv
 _SOURCE = 'spec{} spec.url" spec.ref{}'
 
 
-def _pod(*above: str) -> str:
-    levels = [".".join(above[: at + 1]) for at in range(len(above))]
+def _build_pod_schema(*prefix: str) -> str:
+    levels = [".".join(prefix[: index + 1]) for index in range(len(prefix))]
     return " ".join(
-        (*(f"{each}{{}}" for each in levels), *(".".join((*above, each)) for each in _POD.split()))
+        (*(f"{path}{{}}" for path in levels), *(".".join((*prefix, path)) for path in _POD.split()))
     )
 
 
-_WRITTEN: Mapping[tuple[str, str], str] = {
+_SCHEMAS: Mapping[tuple[str, str], str] = {
     ("", "ConfigMap"): "data{}",
     ("", "PersistentVolumeClaim"): 'spec{} spec.accessModes[] spec.storageClassName"',
-    ("", "Pod"): _pod(),
+    ("", "Pod"): _build_pod_schema(),
     ("", "Secret"): "data{} stringData{}",
     ("", "Service"): "spec{} spec.ports[]",
-    ("apps", "DaemonSet"): _pod("spec", "template"),
-    ("apps", "Deployment"): _pod("spec", "template") + " spec.strategy{}",
-    ("apps", "StatefulSet"): _pod("spec", "template") + " spec.volumeClaimTemplates[]",
+    ("apps", "DaemonSet"): _build_pod_schema("spec", "template"),
+    ("apps", "Deployment"): _build_pod_schema("spec", "template") + " spec.strategy{}",
+    ("apps", "StatefulSet"): _build_pod_schema("spec", "template") + " spec.volumeClaimTemplates[]",
     ("argoproj.io", "Application"): "spec{} spec.source{} spec.source.helm{} spec.sources[] spec.sources.*{}",
     ("argoproj.io", "ApplicationSet"): "spec{} spec.generators[] spec.template{} spec.template.spec{}",
-    ("batch", "CronJob"): _pod("spec", "jobTemplate", "spec", "template"),
-    ("batch", "Job"): _pod("spec", "template"),
+    ("batch", "CronJob"): _build_pod_schema("spec", "jobTemplate", "spec", "template"),
+    ("batch", "Job"): _build_pod_schema("spec", "template"),
     ("cert-manager.io", "Certificate"): "spec{} spec.issuerRef{}",
     ("external-secrets.io", "ExternalSecret"): _EXTERNAL,
     ("helm.toolkit.fluxcd.io", "HelmRelease"): _DEPENDS
@@ -51,35 +51,40 @@ _WRITTEN: Mapping[tuple[str, str], str] = {
 }
 """Expected types by group and kind. A path ends in {} (mapping), [] (list) or " (string); * is any item."""
 _TYPES: Mapping[str, type] = {"}": dict, "]": list, '"': str}
-_WORDS: Mapping[type, str] = {dict: "a mapping", list: "a list", str: "a text", bool: "a boolean"}
+_TYPE_NAMES: Mapping[type, str] = {dict: "a mapping", list: "a list", str: "a text", bool: "a boolean"}
 _SHAPES = {
     kind: [(spec.rstrip('{}[]"').split("."), _TYPES[spec[-1]]) for spec in f"metadata{{}} {text}".split()]
-    for kind, text in _WRITTEN.items()
+    for kind, text in _SCHEMAS.items()
 }
 
 
 def wrong(objects: Iterable[Object]) -> Iterator[Unread]:
     """Yield an ``Unread`` for each field that has the wrong type."""
-    for one in objects:
-        for steps, wanted in _SHAPES.get((one.group, one.kind), ()):
-            for path, value in _at(one.body, steps, ()):
-                is_open = isinstance(value, str) and any(each in value for each in ("${", "{{", "ENC["))
-                if value is not None and not isinstance(value, wanted) and not is_open:
-                    said = next(
-                        (word for kind, word in _WORDS.items() if isinstance(value, kind)), "a number"
+    for obj in objects:
+        for steps, expected_type in _SHAPES.get((obj.group, obj.kind), ()):
+            for path, value in _select_values(obj.body, steps, ()):
+                is_unresolved = isinstance(value, str) and any(
+                    marker in value for marker in ("${", "{{", "ENC[")
+                )
+                if value is not None and not isinstance(value, expected_type) and not is_unresolved:
+                    actual_type = next(
+                        (word for kind, word in _TYPE_NAMES.items() if isinstance(value, kind)), "a number"
                     )
-                    why = f"{'.'.join(map(str, path))} of {one} is {said}, where {_WORDS[wanted]} belongs"
-                    text = f"apiVersion: {one.api_version}\nkind: {one.kind}\n{value}"
-                    yield Unread(one.at(*path), "rendered", why, text, renderer=one.renderer)
+                    reason = (
+                        f"{'.'.join(map(str, path))} of {obj} is {actual_type}, where "
+                        f"{_TYPE_NAMES[expected_type]} belongs"
+                    )
+                    text = f"apiVersion: {obj.api_version}\nkind: {obj.kind}\n{value}"
+                    yield Unread(obj.at(*path), "rendered", reason, text, renderer=obj.renderer)
 
 
-def _at(
+def _select_values(
     value: Any, steps: list[str], path: tuple[str | int, ...]
 ) -> Iterator[tuple[tuple[str | int, ...], Any]]:
     if not steps:
         yield path, value
     elif steps[0] == "*" and isinstance(value, list):
-        for at, inner in enumerate(value):
-            yield from _at(inner, steps[1:], (*path, at))
+        for index, inner in enumerate(value):
+            yield from _select_values(inner, steps[1:], (*path, index))
     elif isinstance(value, dict) and steps[0] in value:
-        yield from _at(value[steps[0]], steps[1:], (*path, steps[0]))
+        yield from _select_values(value[steps[0]], steps[1:], (*path, steps[0]))

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 _SHEBANG = re.compile(r"^#!.*\b(?:ba|da|k|z)?sh\b")
 _SUFFIXES = (".sh", ".bash")
-_OF_TERRAFORM = re.compile(r"\$\{(?=[^{}]*[.(\[])[^{}]*\}")
+_TERRAFORM_INTERPOLATION = re.compile(r"\$\{(?=[^{}]*[.(\[])[^{}]*\}")
 """A Terraform interpolation. Unlike a shell variable, it contains a dot, a call or an index."""
 
 
@@ -59,23 +59,25 @@ class Scripts:
 
 def read(files: Files, blocks: tuple[Block, ...]) -> Scripts:
     """Read all scripts: files with a shell suffix or shebang, and Terraform local-exec provisioners."""
-    found: list[Script] = []
+    scripts: list[Script] = []
     unread: list[Unread] = []
-    for place, text in (*_files(files, unread), *_provisioners(blocks)):
+    for place, text in (*_read_script_files(files, unread), *_read_provisioners(blocks)):
         try:
             root = trees.parsed("bash", text.encode())
-            found.append(Script(place, tuple(_commands(root, place, _assigned(root))), text))
+            scripts.append(
+                Script(place, tuple(_extract_commands(root, place, _find_constant_variables(root))), text)
+            )
         except RecursionError:
             unread.append(Unread(place, "shell", "it is nested too deeply", text))
         except limits.Beyond as error:
             unread.append(Unread(place, "shell", str(error), text))
         else:
-            if root.has_error and (why := _refused(text)):
-                unread.append(Unread(place, "shell", f"it is not a script for Bash: {why}", text))
-    return Scripts(tuple(found), tuple(unread))
+            if root.has_error and (reason := _check_bash_syntax(text)):
+                unread.append(Unread(place, "shell", f"it is not a script for Bash: {reason}", text))
+    return Scripts(tuple(scripts), tuple(unread))
 
 
-def _files(files: Files, unread: list[Unread]) -> Iterator[tuple[Place, str]]:
+def _read_script_files(files: Files, unread: list[Unread]) -> Iterator[tuple[Place, str]]:
     for name in files.names:
         stem = base_of(name)
         is_script = stem.endswith(_SUFFIXES) or ("." not in stem and _SHEBANG.match(files.begin(name, 256)))
@@ -88,7 +90,7 @@ def _files(files: Files, unread: list[Unread]) -> Iterator[tuple[Place, str]]:
                 yield Place(name), data.decode("utf-8-sig", "replace").replace("\r\n", "\n")
 
 
-def _provisioners(blocks: tuple[Block, ...]) -> Iterator[tuple[Place, str]]:
+def _read_provisioners(blocks: tuple[Block, ...]) -> Iterator[tuple[Place, str]]:
     for block in all_blocks(blocks):
         command = block.body.get("command")
         if block.kind == "provisioner" and block.labels == ("local-exec",) and isinstance(command, str):
@@ -97,14 +99,16 @@ def _provisioners(blocks: tuple[Block, ...]) -> Iterator[tuple[Place, str]]:
             first = Place(place.file, place.line + 1) if "\n" in command else place
             yield (
                 first,
-                _OF_TERRAFORM.sub("$TERRAFORM", command) if isinstance(command, Expression) else command,
+                _TERRAFORM_INTERPOLATION.sub("$TERRAFORM", command)
+                if isinstance(command, Expression)
+                else command,
             )
 
 
-def _refused(text: str) -> str:
+def _check_bash_syntax(text: str) -> str:
     """Bash's own error for a script that the grammar rejects; "" if Bash accepts it."""
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             ["bash", "-n"],
             input=text.encode(),
             capture_output=True,
@@ -113,57 +117,57 @@ def _refused(text: str) -> str:
         )
     except (OSError, subprocess.TimeoutExpired):
         return "the parser does not understand it"
-    said = done.stderr.decode("utf-8", "replace").partition("\n")[0].removeprefix("bash: ")
-    return (said[:200] or "Bash refuses it") if done.returncode else ""
+    message = process.stderr.decode("utf-8", "replace").partition("\n")[0].removeprefix("bash: ")
+    return (message[:200] or "Bash refuses it") if process.returncode else ""
 
 
-def _assigned(root: Node) -> Mapping[str, str]:
+def _find_constant_variables(root: Node) -> Mapping[str, str]:
     """The variables with exactly one value, which is literal."""
-    known: dict[str, str | None] = {}
-    for node in _of_type(root, "variable_assignment"):
+    variables: dict[str, str | None] = {}
+    for node in _find_nodes(root, "variable_assignment"):
         name, value = node.child_by_field_name("name"), node.child_by_field_name("value")
         if name is None:
             continue
-        text = _word(value, {}) if value is not None else ""
+        text = _expand_word(value, {}) if value is not None else ""
         key = _text(name)
-        known[key] = None if "$" in text or known.get(key, text) != text else text
-    for node in _of_type(root, "for_statement"):
+        variables[key] = None if "$" in text or variables.get(key, text) != text else text
+    for node in _find_nodes(root, "for_statement"):
         if (name := node.child_by_field_name("variable")) is not None:
-            known[_text(name)] = None
-    for command in _of_type(root, "command"):
-        words = [_text(each) for each in command.named_children]
+            variables[_text(name)] = None
+    for command in _find_nodes(root, "command"):
+        words = [_text(child) for child in command.named_children]
         if words[:1] == ["read"]:
-            known.update(dict.fromkeys(words[1:]))
-    return {name: text for name, text in known.items() if text is not None}
+            variables.update(dict.fromkeys(words[1:]))
+    return {name: text for name, text in variables.items() if text is not None}
 
 
-def _commands(root: Node, place: Place, known: Mapping[str, str]) -> Iterator[Command]:
-    for node in _of_type(root, "command", "test_command"):
+def _extract_commands(root: Node, place: Place, variables: Mapping[str, str]) -> Iterator[Command]:
+    for node in _find_nodes(root, "command", "test_command"):
         parts = [
-            each
-            for each in node.named_children
-            if each.type not in ("comment", "file_redirect", "herestring_redirect", "variable_assignment")
+            child
+            for child in node.named_children
+            if child.type not in ("comment", "file_redirect", "herestring_redirect", "variable_assignment")
         ]
-        words = tuple(_word(each, known) for each in parts)
+        words = tuple(_expand_word(child, variables) for child in parts)
         if node.type == "test_command":
             words = ("test", *words)
         if not words:
             continue
-        found = Command(words, Place(place.file, place.line + node.start_point.row))
-        yield found
+        command = Command(words, Place(place.file, place.line + node.start_point.row))
+        yield command
         if inner := _text_to_run(words):
-            yield from _commands(trees.parsed("bash", inner.encode()), found.place, known)
+            yield from _extract_commands(trees.parsed("bash", inner.encode()), command.place, variables)
 
 
 def _text_to_run(words: tuple[str, ...]) -> str:
     """The script that a command passes to a shell (``bash -c``), or ""."""
-    for at, word in enumerate(words[:-2]):
-        if word.rpartition("/")[2] in ("bash", "sh") and words[at + 1] in ("-c", "-ec", "-euc"):
-            return words[at + 2]
+    for offset, word in enumerate(words[:-2]):
+        if word.rpartition("/")[2] in ("bash", "sh") and words[offset + 1] in ("-c", "-ec", "-euc"):
+            return words[offset + 2]
     return ""
 
 
-def _word(node: Node, known: Mapping[str, str]) -> str:  # noqa: PLR0911 - one case for each kind of word
+def _expand_word(node: Node, variables: Mapping[str, str]) -> str:  # noqa: PLR0911 - one case for each kind of word
     """Return a shell word with quotes removed and known variables expanded."""
     match node.type:
         case "raw_string":
@@ -172,35 +176,35 @@ def _word(node: Node, known: Mapping[str, str]) -> str:  # noqa: PLR0911 - one c
             return _text(node)[2:-1]
         case "simple_expansion" | "expansion":
             names = [
-                each
-                for each in node.named_children
-                if each.type in ("variable_name", "special_variable_name")
+                child
+                for child in node.named_children
+                if child.type in ("variable_name", "special_variable_name")
             ]
             name = _text(names[0]) if names else ""
             plain = node.type == "simple_expansion" or _text(node) == f"${{{name}}}"
-            return known[name] if plain and name in known else _text(node)
+            return variables[name] if plain and name in variables else _text(node)
         case "command_substitution" | "process_substitution" | "arithmetic_expansion":
             return "$(…)"
         case "string":
-            return _text_with_holes(node, known, 1)
+            return _expand_parts(node, variables, 1)
         case "command_name" | "concatenation":
-            return _text_with_holes(node, known, 0)
+            return _expand_parts(node, variables, 0)
         case "word":
             return re.sub(r"\\(.)", r"\1", _text(node))
         case _:
             return _text(node)
 
 
-def _text_with_holes(node: Node, known: Mapping[str, str], quotes: int) -> str:
-    whole, begin = node.text or b"", node.start_byte
-    parts, at = list[str](), quotes
+def _expand_parts(node: Node, variables: Mapping[str, str], quotes: int) -> str:
+    source, begin = node.text or b"", node.start_byte
+    parts, offset = list[str](), quotes
     for child in node.named_children:
         if child.type in ("string_content", "comment"):
             continue
-        parts.append(whole[at : child.start_byte - begin].decode("utf-8", "replace"))
-        parts.append(_word(child, known))
-        at = child.end_byte - begin
-    parts.append(whole[at : len(whole) - quotes].decode("utf-8", "replace"))
+        parts.append(source[offset : child.start_byte - begin].decode("utf-8", "replace"))
+        parts.append(_expand_word(child, variables))
+        offset = child.end_byte - begin
+    parts.append(source[offset : len(source) - quotes].decode("utf-8", "replace"))
     return "".join(parts)
 
 
@@ -208,7 +212,7 @@ def _text(node: Node) -> str:
     return (node.text or b"").decode("utf-8", "replace")
 
 
-def _of_type(node: Node, *kinds: str) -> Iterator[Node]:
+def _find_nodes(node: Node, *kinds: str) -> Iterator[Node]:
     """All nodes of these kinds, in the order of the file."""
     stack = [node]
     while stack:

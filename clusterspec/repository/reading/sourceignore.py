@@ -16,40 +16,44 @@ _DEFAULT = """
 .goreleaser.yml .sops.yaml .travis.yml appveyor.yml cloudbuild.yaml codeship-services.yml codeship-steps.yml
 """
 """Flux's default exclusions, which apply unless the repository has its own patterns."""
-_MOST_STARS = 6
+_MAX_WILDCARDS = 6
 """Patterns with more wildcards are skipped, because matching them can be very slow."""
 
 
 def ignored(files: Files, of_source: str = "") -> Ignored:
     """Return a predicate that tests whether a file is excluded. ``of_source`` is the source's ``spec.ignore``."""
-    own = sorted((name for name in files.names if base_of(name) == NAME), key=lambda name: name.count("/"))
-    texts = [*((folder_of(name), files.glance(name) or "") for name in own), ("", of_source)]
+    ignore_files = sorted(
+        (name for name in files.names if base_of(name) == NAME), key=lambda name: name.count("/")
+    )
+    texts = [*((folder_of(name), files.glance(name) or "") for name in ignore_files), ("", of_source)]
     lines = [
         (folder, line.rstrip())
         for folder, text in texts
         for line in text.removeprefix("\ufeff").splitlines()
-        if line.strip() and not line.startswith("#") and line.count("*") <= _MOST_STARS
-    ] or [("", each) for each in _DEFAULT.split()]
-    patterns = [(folder, each) for folder, line in reversed(lines) for each in _patterns(line)]
+        if line.strip() and not line.startswith("#") and line.count("*") <= _MAX_WILDCARDS
+    ] or [("", pattern) for pattern in _DEFAULT.split()]
+    patterns = [(folder, pattern) for folder, line in reversed(lines) for pattern in _compile_patterns(line)]
 
     @cache
     def last(path: str) -> int:
         """The position from the end of the last pattern that matches a file, or a folder with its slash."""
-        for at, (folder, pattern) in enumerate(patterns):
+        for position, (folder, pattern) in enumerate(patterns):
             if within(path, folder) and pattern.match_file(path[len(folder) :].lstrip("/")) is not None:
-                return at
+                return position
         return len(patterns)
 
     def is_ignored(name: str) -> bool:
         # Unlike in Git, a later pattern can re-include a file in an excluded folder.
-        at = min(last(each) for each in (name, *(f"{folder}/" for folder in parents(name) if folder)))
-        return at < len(patterns) and bool(patterns[at][1].include)
+        position = min(last(path) for path in (name, *(f"{folder}/" for folder in parents(name) if folder)))
+        return position < len(patterns) and bool(patterns[position][1].include)
 
     return is_ignored
 
 
-def _patterns(line: str) -> list:  # pyright: ignore[reportMissingTypeArgument]
+def _compile_patterns(line: str) -> list:  # pyright: ignore[reportMissingTypeArgument]
     try:
-        return [each for each in GitIgnoreSpec.from_lines([line]).patterns if each.include is not None]
+        return [
+            pattern for pattern in GitIgnoreSpec.from_lines([line]).patterns if pattern.include is not None
+        ]
     except Exception:  # noqa: BLE001 - its own errors and those of re; Flux matches nothing by such a line
         return []

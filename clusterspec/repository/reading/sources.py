@@ -21,9 +21,9 @@ def address(url: str) -> str:
     return bare.replace(":", "/").removesuffix("/").removesuffix(".git").lower()
 
 
-def path_of(one: Object) -> str:
+def path_of(obj: Object) -> str:
     """The path of a Flux Kustomization within its source."""
-    return join("", str(one.get("spec", "path", default="")).lstrip("/"))
+    return join("", str(obj.get("spec", "path", default="")).lstrip("/"))
 
 
 def nearest(candidates: Iterable[Object], reference: Any, by: Object) -> Object | None:
@@ -31,9 +31,9 @@ def nearest(candidates: Iterable[Object], reference: Any, by: Object) -> Object 
     namespace = get(reference, "namespace") or by.namespace
     return min(
         candidates,
-        key=lambda one: (
-            one.namespace != namespace,
-            -sum(within(one.file, each) for each in parents(by.file)),
+        key=lambda obj: (
+            obj.namespace != namespace,
+            -sum(within(obj.file, folder) for folder in parents(by.file)),
         ),
         default=None,
     )
@@ -43,23 +43,25 @@ class Sources:
     """The Flux sources defined in a repository. ``own`` holds the URLs of the repository itself."""
 
     def __init__(self, written: Iterable[Object], folders: frozenset[str]) -> None:
-        every = tuple(written)
-        self._written = [one for one in every if one.kind in _KINDS and one.get("spec", "url")]
-        self._generators = [one for one in every if one.kind == "ArtifactGenerator"]
-        urls = [one.get("spec", "url") for one in self._written if one.name == SYSTEM]
-        urls += [one.get("spec", "sync", "url") for one in every if one.kind == "FluxInstance"]
+        objects = tuple(written)
+        self._written = [obj for obj in objects if obj.kind in _KINDS and obj.get("spec", "url")]
+        self._generators = [obj for obj in objects if obj.kind == "ArtifactGenerator"]
+        urls = [obj.get("spec", "url") for obj in self._written if obj.name == SYSTEM]
+        urls += [obj.get("spec", "sync", "url") for obj in objects if obj.kind == "FluxInstance"]
         if not any(urls):
             # Assume that a source is this repository if a Kustomization uses it with a path that exists here.
-            here = (one for one in every if flux.is_kustomization(one) and path_of(one) in folders - {""})
-            found = (self.named(one.get("spec", "sourceRef"), one) for one in here)
-            urls = [each.get("spec", "url") for each in found if each is not None]
-        self.own = {address(each) for each in urls if isinstance(each, str)}
+            local_kustomizations = (
+                obj for obj in objects if flux.is_kustomization(obj) and path_of(obj) in folders - {""}
+            )
+            sources = (self.named(obj.get("spec", "sourceRef"), obj) for obj in local_kustomizations)
+            urls = [source.get("spec", "url") for source in sources if source is not None]
+        self.own = {address(url) for url in urls if isinstance(url, str)}
 
     def named(self, reference: Any, by: Object) -> Object | None:
         """Return the source that best matches a ``sourceRef``."""
         wanted = get(reference, "kind"), get(reference, "name")
-        same = [one for one in self._written if (one.kind, one.name) == wanted]
-        return nearest(same, reference, by)
+        candidates = [obj for obj in self._written if (obj.kind, obj.name) == wanted]
+        return nearest(candidates, reference, by)
 
     def adopt(self, reference: Any, by: Object) -> None:
         """Record that a root Kustomization's source is this repository."""
@@ -77,19 +79,19 @@ class Sources:
             for artifact in maps(generator.get("spec", "artifacts")):
                 if artifact.get("name") == name:
                     for copy in maps(artifact.get("copy")):
-                        if (found := _copied(copy, path)) is not None:
-                            return found
+                        if (folder := _find_copy_origin(copy, path)) is not None:
+                            return folder
         return None
 
-    def path(self, one: Object) -> str | None:
+    def path(self, obj: Object) -> str | None:
         """The path of a Flux Kustomization in this repository, before anything is rendered; None if it has none."""
-        reference = one.get("spec", "sourceRef")
+        reference = obj.get("spec", "sourceRef")
         if get(reference, "kind") == "ExternalArtifact":
-            return self.of_artifact(str(get(reference, "name")), path_of(one))
-        return None if self.is_foreign(reference, one) else path_of(one)
+            return self.of_artifact(str(get(reference, "name")), path_of(obj))
+        return None if self.is_foreign(reference, obj) else path_of(obj)
 
 
-def _copied(copy: Mapping[str, object], path: str) -> str | None:
+def _find_copy_origin(copy: Mapping[str, object], path: str) -> str | None:
     origin = str(copy.get("from", "")).partition("/")[2].removesuffix("**")
     target = str(copy.get("to", "")).partition("/")[2].strip("/")
     if not target:

@@ -45,62 +45,66 @@ class Variables:
         Invalid syntax is also left as written, or raises ``BadSubstitution`` with ``strict``.
         """
         parts: list[str] = []
-        at = size = 0
-        while found := _SPECIAL.search(text, at):
-            parts.append(text[at : found.start()])
-            value, at = "$", found.end()
-            if found[0] == "${":
+        offset = size = 0
+        while match := _SPECIAL.search(text, offset):
+            parts.append(text[offset : match.start()])
+            value, offset = "$", match.end()
+            if match[0] == "${":
                 try:
-                    value, at = self._variable(text, found.start(), 0)
+                    value, offset = self._expand_variable(text, match.start(), 0)
                 except BadSubstitution:
                     if strict:
                         raise
                     # Without a brace that closes it, no later one can be replaced either.
-                    at = text.find("}", at) + 1 or len(text)
+                    offset = text.find("}", offset) + 1 or len(text)
                     value = None
-            parts.append(text[found.start() : at] if value is None else value)
+            parts.append(text[match.start() : offset] if value is None else value)
             size += len(parts[-1])
             if size > limits.LARGEST_RENDER:
                 raise BadSubstitution("its variables grow above the limit of a render")
-        return "".join(parts) + text[at:]
+        return "".join(parts) + text[offset:]
 
-    def _variable(self, text: str, at: int, depth: int) -> tuple[str | None, int]:
+    def _expand_variable(self, text: str, offset: int, depth: int) -> tuple[str | None, int]:
         """Evaluate the variable at an offset. Return its value (None if unknown) and its end offset."""
-        head = _HEAD.match(text, at)
+        head = _HEAD.match(text, offset)
         if head is None or depth > limits.DEEPEST or (head[1] and head[3]):
             raise BadSubstitution("a ${ begins no variable that Flux understands; write $${ to keep it")
         length, name, operator = head.groups()
         arguments: list[str | None] = []
-        at = head.end()
+        offset = head.end()
         if operator[:1] == "/" or operator == ":":
-            first, at = self._argument(text, at, depth, "/" if operator != ":" else ":}", operator)
+            first, offset = self._parse_argument(
+                text, offset, depth, "/" if operator != ":" else ":}", operator
+            )
             arguments.append(first)
-            at += text[at] != "}"
-        last, at = self._argument(text, at, depth, "}", operator)
+            offset += text[offset] != "}"
+        last, offset = self._parse_argument(text, offset, depth, "}", operator)
         arguments.append(last)
         if operator not in _DEFAULTS and name not in self.known and name not in self.hidden:
             self.unset.add(name)
         value = self.known.get(name, "" if self.complete and name not in self.hidden else None)
         if value is not None and operator in _DEFAULTS:
-            return value or last, at + 1
+            return value or last, offset + 1
         if value is None or None in arguments:
-            return None, at + 1
-        given = [each or "" for each in arguments]
-        return str(len(value.encode())) if length else _applied(operator, value, given), at + 1
+            return None, offset + 1
+        operands = [argument or "" for argument in arguments]
+        return str(len(value.encode())) if length else _applied(operator, value, operands), offset + 1
 
-    def _argument(self, text: str, at: int, depth: int, ends: str, operator: str) -> tuple[str | None, int]:
+    def _parse_argument(
+        self, text: str, offset: int, depth: int, ends: str, operator: str
+    ) -> tuple[str | None, int]:
         parts: list[str | None] = []
-        while at < len(text) and text[at] not in ends:
-            if text.startswith("${", at):
-                inner, at = self._variable(text, at, depth + 1)
+        while offset < len(text) and text[offset] not in ends:
+            if text.startswith("${", offset):
+                inner, offset = self._expand_variable(text, offset, depth + 1)
                 parts.append(inner)
                 continue
-            at += operator[:1] == "/" and text.startswith(("\\/", "\\\\", "$$"), at)
-            parts.append(text[at])
-            at += 1
-        if at == len(text):
+            offset += operator[:1] == "/" and text.startswith(("\\/", "\\\\", "$$"), offset)
+            parts.append(text[offset])
+            offset += 1
+        if offset == len(text):
             raise BadSubstitution("a ${ is not closed")
-        return None if None in parts else "".join(filter(None, parts)), at
+        return None if None in parts else "".join(filter(None, parts)), offset
 
 
 def _applied(operator: str, value: str, arguments: list[str]) -> str:
@@ -109,16 +113,16 @@ def _applied(operator: str, value: str, arguments: list[str]) -> str:
             change = str.lower if operator[0] == "," else str.upper
             return change(value) if operator[1:] else change(value[:1]) + value[1:]
         case ":":
-            return _part(value, *arguments)
+            return _take_substring(value, *arguments)
         case "#" | "%":
-            return _trimmed(operator, value, arguments[0])
+            return _trim_pattern(operator, value, arguments[0])
         case "/":
-            return _replaced(operator, value, *arguments)
+            return _replace_text(operator, value, *arguments)
         case _:
             return value
 
 
-def _part(value: str, position: str, length: str) -> str:
+def _take_substring(value: str, position: str, length: str) -> str:
     try:
         rest = value[int(position) :]
         return rest[: int(length)] if length else rest
@@ -126,7 +130,7 @@ def _part(value: str, position: str, length: str) -> str:
         return value
 
 
-def _trimmed(operator: str, value: str, pattern: str) -> str:
+def _trim_pattern(operator: str, value: str, pattern: str) -> str:
     if len(value) + len(pattern) > _LONGEST_TRIMMED:
         raise BadSubstitution(f"a variable is trimmed that is longer than {_LONGEST_TRIMMED} characters")
     sizes = range(1, len(value) + 1)
@@ -137,7 +141,7 @@ def _trimmed(operator: str, value: str, pattern: str) -> str:
     return value
 
 
-def _replaced(operator: str, value: str, old: str, new: str) -> str:
+def _replace_text(operator: str, value: str, old: str, new: str) -> str:
     if operator == "/#":
         return new + value.removeprefix(old) if new and value.startswith(old) else value
     if operator == "/%":

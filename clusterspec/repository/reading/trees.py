@@ -13,7 +13,7 @@ from clusterspec.repository.reading import limits
 if TYPE_CHECKING:
     from tree_sitter import Node, Parser
 
-_PIECE = 1024
+_CHUNK_BYTES = 1024
 
 
 def parsed(language: str, source: bytes) -> Node:
@@ -21,22 +21,22 @@ def parsed(language: str, source: bytes) -> Node:
 
     Raises ``limits.Beyond`` on timeout: the parser takes quadratic time on some invalid input.
     """
-    end = time.thread_time() + limits.PARSE_SECONDS
+    deadline = time.thread_time() + limits.PARSE_SECONDS
 
-    def piece(at: int, _: Any) -> bytes:
-        return source[at : at + _PIECE] if time.thread_time() < end else b""
+    def piece(offset: int, _: Any) -> bytes:
+        return source[offset : offset + _CHUNK_BYTES] if time.thread_time() < deadline else b""
 
-    parser = _parser(language)
+    parser = _load_parser(language)
     # Only chunked parsing can be interrupted, but its tree is slow to read. Use it as a trial run.
     if len(source) > limits.QUICK_SOURCE:
         parser.parse(piece)
-        if time.thread_time() >= end:
+        if time.thread_time() >= deadline:
             raise limits.Beyond(f"it was not parsed within {limits.PARSE_SECONDS} seconds")
     return parser.parse(source).root_node
 
 
 @cache
-def _parser(language: str) -> Parser:
+def _load_parser(language: str) -> Parser:
     extras.require("repository")
     from tree_sitter import Language, Parser  # noqa: PLC0415 - optional dependency
 

@@ -29,28 +29,28 @@ _SCHEMA = re.compile(r"^( {1,12})openAPIV3Schema:\n((?:\1 .*\n|\n)++)", re.MULTI
 _ANCHOR = re.compile(r"[:-] &\w")
 _TYPED = {f"tag:yaml.org,2002:{name}" for name in ("bool", "float", "int", "null")}
 _LONGEST_NUMBER = 64
-_CHARACTERS = 100
+_CHARS_PER_VALUE = 100
 """Number of string characters that count as one value towards the size limit."""
 _TOO_DEEP = f"it is nested too deeply: above the limit of {limits.DEEPEST} levels"
 _NO_KEY, _MERGE = object(), object()
 _SCALARS = yaml.SafeLoader("")
 
 
-class _Beyond(yaml.MarkedYAMLError):
+class _LimitError(yaml.MarkedYAMLError):
     """The text is beyond a limit."""
 
 
 def documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[Unread, ...]]:
     """The documents of a file before the first error, and that error."""
-    found: list[Document] = []
+    parsed: list[Document] = []
     try:
-        for at, body in parse(text):
-            found.append(Document(file, at, body))
+        for line, body in parse(text):
+            parsed.append(Document(file, line, body))
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
         place = Place(file, mark.line + 1 if mark else 1)
-        return tuple(found), (Unread(place, "yaml", why(text, error), text=text),)
-    return tuple(found), ()
+        return tuple(parsed), (Unread(place, "yaml", why(text, error), text=text),)
+    return tuple(parsed), ()
 
 
 def parse(text: str) -> Iterator[tuple[int, Any]]:
@@ -60,7 +60,7 @@ def parse(text: str) -> Iterator[tuple[int, Any]]:
     except UnicodeEncodeError:
         raise yaml.YAMLError("it has a character that is no Unicode") from None
     try:
-        yield from _built(loader.get_event)
+        yield from _build_documents(loader.get_event)
     except UnicodeDecodeError:
         raise yaml.YAMLError("an escape in it is no Unicode") from None
     finally:
@@ -72,18 +72,18 @@ def _without_schemas(text: str) -> str:
     if _DEFINITION not in text:
         return text
 
-    def blank(found: re.Match[str]) -> str:
-        lines = "\n" * found[2].count("\n")
-        return found[0] if _ANCHOR.search(found[2]) else f"{found[1]}openAPIV3Schema:\n{lines}"
+    def blank(match: re.Match[str]) -> str:
+        lines = "\n" * match[2].count("\n")
+        return match[0] if _ANCHOR.search(match[2]) else f"{match[1]}openAPIV3Schema:\n{lines}"
 
     parts = re.split(r"(?m)^(?=---)", text)
-    return "".join(_SCHEMA.sub(blank, each) if _DEFINITION in each else each for each in parts)
+    return "".join(_SCHEMA.sub(blank, part) if _DEFINITION in part else part for part in parts)
 
 
-def _built(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C901, PLR0912, PLR0915 - one loop, for speed
+def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C901, PLR0912, PLR0915 - one loop, for speed
     anchors: dict[str, tuple[Any, int, int]] = {}  # the value, its size and its height
-    above: list[tuple[Any, ...]] = []
-    inside: Any = None
+    stack: list[tuple[Any, ...]] = []
+    container: Any = None
     key: Any = _NO_KEY
     key_line = count = aliased = deepest = 0
     while (event := next_event()) is not None:
@@ -91,50 +91,52 @@ def _built(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C901, PLR0912
         line = event.start_mark.line + 1
         if kind is yaml.ScalarEvent:
             value = event.value
-            count += 1 + len(value) // _CHARACTERS
-            is_key = key is _NO_KEY and type(inside) is Map
+            count += 1 + len(value) // _CHARS_PER_VALUE
+            is_key = key is _NO_KEY and type(container) is Map
             if event.implicit[0] and not is_key:
-                value = _plain(value) if len(value) <= _LONGEST_NUMBER else value
+                value = _parse_plain_scalar(value) if len(value) <= _LONGEST_NUMBER else value
             elif event.tag in _TYPED and not is_key:
-                value = _typed(event.tag, value)
+                value = _convert_scalar(event.tag, value)
             if event.anchor:
-                anchors[event.anchor] = value, 1 + len(event.value) // _CHARACTERS, 0
+                anchors[event.anchor] = value, 1 + len(event.value) // _CHARS_PER_VALUE, 0
             if is_key:
                 key, key_line = _MERGE if value == "<<" and event.implicit[0] else value, line
                 continue
         elif kind is yaml.MappingStartEvent or kind is yaml.SequenceStartEvent:
-            above.append((inside, key, key_line, event.anchor, count, deepest))
-            inside, key = (Map if kind is yaml.MappingStartEvent else Seq)(line), _NO_KEY
+            stack.append((container, key, key_line, event.anchor, count, deepest))
+            container, key = (Map if kind is yaml.MappingStartEvent else Seq)(line), _NO_KEY
             count += 1
-            deepest = len(above)
+            deepest = len(stack)
             if deepest > limits.DEEPEST:
-                raise _beyond(_TOO_DEEP, event)
+                raise _limit_error(_TOO_DEEP, event)
             continue
         elif kind is yaml.MappingEndEvent or kind is yaml.SequenceEndEvent:
-            value, line = inside, getattr(inside, "line", line)
-            inside, key, key_line, anchor, before, outer = above.pop()
+            value, line = container, getattr(container, "line", line)
+            container, key, key_line, anchor, before, outer = stack.pop()
             if anchor:
-                anchors[anchor] = value, count - before, deepest - len(above)
+                anchors[anchor] = value, count - before, deepest - len(stack)
             deepest = max(deepest, outer)
         elif kind is yaml.AliasEvent:
             if event.anchor not in anchors:
                 raise ComposerError(None, None, "an alias has no finished anchor before it", event.start_mark)
             value, size, height = anchors[event.anchor]
-            count, aliased, deepest = count + size, aliased + size, max(deepest, len(above) + height)
+            count, aliased, deepest = count + size, aliased + size, max(deepest, len(stack) + height)
             if aliased > limits.MOST_ALIASED:
-                raise _beyond(f"its aliases are above the limit of {limits.MOST_ALIASED:,} values", event)
+                raise _limit_error(
+                    f"its aliases are above the limit of {limits.MOST_ALIASED:,} values", event
+                )
             if deepest > limits.DEEPEST:
-                raise _beyond(_TOO_DEEP, event)
+                raise _limit_error(_TOO_DEEP, event)
         else:
             continue
         if count > limits.MOST_VALUES:
-            raise _beyond(f"it is above the limit of {limits.MOST_VALUES:,} values", event)
-        if inside is None:
+            raise _limit_error(f"it is above the limit of {limits.MOST_VALUES:,} values", event)
+        if container is None:
             if value is not None:
                 yield line, value
-        elif isinstance(inside, Seq):
-            inside.append(value)
-            inside.lines.append(line)
+        elif isinstance(container, Seq):
+            container.append(value)
+            container.lines.append(line)
         elif key is _NO_KEY:
             if isinstance(value, Map | Seq):
                 # "{{ name }}" of a template is a mapping in a mapping for YAML.
@@ -144,15 +146,15 @@ def _built(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C901, PLR0912
             key, key_line = str(value), line
         else:
             if key is _MERGE:
-                _merge(inside, value, event)
+                _merge(container, value, event)
             else:
-                inside[key] = value
-                inside.lines[key] = key_line
+                container[key] = value
+                container.lines[key] = key_line
             key = _NO_KEY
 
 
-def _beyond(problem: str, event: Any) -> _Beyond:
-    return _Beyond(None, None, problem, event.start_mark)
+def _limit_error(problem: str, event: Any) -> _LimitError:
+    return _LimitError(None, None, problem, event.start_mark)
 
 
 def _merge(into: Map, value: Any, event: Any) -> None:
@@ -166,13 +168,13 @@ def _merge(into: Map, value: Any, event: Any) -> None:
 
 
 @lru_cache(maxsize=8192)
-def _plain(text: str) -> Any:
+def _parse_plain_scalar(text: str) -> Any:
     """The value of a scalar without quotes. Timestamps stay text, as in JSON; so does 12:30, as in Kubernetes."""
     tag = _SCALARS.resolve(yaml.ScalarNode, text, (True, False))
-    return _typed(tag, text) if tag in _TYPED and ":" not in text else text
+    return _convert_scalar(tag, text) if tag in _TYPED and ":" not in text else text
 
 
-def _typed(tag: str, text: str) -> Any:
+def _convert_scalar(tag: str, text: str) -> Any:
     try:
         return _SCALARS.yaml_constructors[tag](_SCALARS, yaml.ScalarNode(tag, text[:_LONGEST_NUMBER]))
     except (LookupError, ValueError):
@@ -182,7 +184,7 @@ def _typed(tag: str, text: str) -> Any:
 def why(text: str, error: yaml.YAMLError) -> str:
     """Describe a parse error without quoting the text, which may contain secrets."""
     problem = str(getattr(error, "problem", "") or error).partition("\n")[0]
-    if isinstance(error, _Beyond):
+    if isinstance(error, _LimitError):
         return problem
     if "nesting depth" in problem:  # The scanner looks ahead, and has a limit of its own.
         return _TOO_DEEP

@@ -23,15 +23,15 @@ class Applied:
 def by_cluster(repo: Repository) -> Iterator[Applied]:
     """Yield the objects and releases of each cluster. Argo CD objects count for every cluster."""
     if len(repo.clusters) <= 1 or any(cluster.guessed for cluster in repo.clusters):
-        objects = (one for one in (*repo.objects, *repo.charted) if not is_left_out(repo, one))
+        objects = (obj for obj in (*repo.objects, *repo.charted) if not is_left_out(repo, obj))
         yield Applied("", tuple(objects), repo.releases)
         return
     for cluster in repo.clusters:
-        foreign = {id(one) for other in repo.clusters if other is not cluster for one in other.objects}
+        foreign = {id(obj) for other in repo.clusters if other is not cluster for obj in other.objects}
         releases = tuple(release for release in repo.releases if id(release.object) not in foreign)
-        charted = (one for release in releases for one in release.rendered or ())
+        charted = (obj for release in releases for obj in release.rendered or ())
         yield Applied(
-            cluster.name, (*(one for one in repo.objects if id(one) not in foreign), *charted), releases
+            cluster.name, (*(obj for obj in repo.objects if id(obj) not in foreign), *charted), releases
         )
 
 
@@ -41,59 +41,59 @@ def managed(repo: Repository) -> list[Object]:
     def collect_objects() -> list[Object]:
         if repo.clusters:
             return [*repo.objects, *repo.charted]
-        charted = (one for synced in repo.synced if synced.release for one in synced.release.rendered or ())
-        return [*(one for synced in repo.synced for one in synced.objects), *charted]
+        charted = (obj for synced in repo.synced if synced.release for obj in synced.release.rendered or ())
+        return [*(obj for synced in repo.synced for obj in synced.objects), *charted]
 
     return repo.once("managed", collect_objects)
 
 
-def is_left_out(repo: Repository, one: Object) -> bool:
+def is_left_out(repo: Repository, obj: Object) -> bool:
     """Whether an object is in an applied folder but is not listed in the kustomization.
 
     Unencrypted Secrets are exempt: they are templates, or are applied manually.
     """
     files = repo.once("managed files", lambda: {applied.file for applied in managed(repo)})
     folders = repo.once("managed folders", lambda: set(map(folder_of, files)))
-    is_plain_secret = one.kind == "Secret" and "sops" not in one.body
-    is_beside = one.file not in files and folder_of(one.file) in folders and not one.template
-    return is_beside and not is_plain_secret and not NOT_APPLIED.search(one.file)
+    is_plain_secret = obj.kind == "Secret" and "sops" not in obj.body
+    is_beside = obj.file not in files and folder_of(obj.file) in folders and not obj.template
+    return is_beside and not is_plain_secret and not NOT_APPLIED.search(obj.file)
 
 
-def written_secret(one: Object) -> tuple[str, frozenset[str] | None] | None:
+def written_secret(obj: Object) -> tuple[str, frozenset[str] | None] | None:
     """Return the name of the Secret that an object is or creates, and its keys if all are known."""
-    if (one.group, one.kind) == ("", "Secret"):
+    if (obj.group, obj.kind) == ("", "Secret"):
         # A controller fills one that is empty, or that asks for a token or a copy.
-        is_filled = "service-account" in str(one.get("type")) or _has_foreign_annotation(one)
-        keys = frozenset({*one.get("data", default={}), *one.get("stringData", default={})})
-        return one.name, None if is_filled else keys or None
-    if one.kind == "SealedSecret":
+        is_filled = "service-account" in str(obj.get("type")) or _has_foreign_annotation(obj)
+        keys = frozenset({*obj.get("data", default={}), *obj.get("stringData", default={})})
+        return obj.name, None if is_filled else keys or None
+    if obj.kind == "SealedSecret":
         keys = frozenset(
-            {*one.get("spec", "encryptedData", default={}), *one.get("spec", "template", "data", default={})}
+            {*obj.get("spec", "encryptedData", default={}), *obj.get("spec", "template", "data", default={})}
         )
-        return one.name, None if _has_foreign_annotation(one) else keys or None
-    if (one.group, one.kind) == ("external-secrets.io", "ExternalSecret"):
-        return str(one.get("spec", "target", "name") or one.name), _external_keys(one)
-    if (one.group, one.kind) == ("cert-manager.io", "Certificate"):
-        return str(one.get("spec", "secretName")), None
-    if one.kind == "OnePasswordItem":
-        return one.name, None
+        return obj.name, None if _has_foreign_annotation(obj) else keys or None
+    if (obj.group, obj.kind) == ("external-secrets.io", "ExternalSecret"):
+        return str(obj.get("spec", "target", "name") or obj.name), _external_keys(obj)
+    if (obj.group, obj.kind) == ("cert-manager.io", "Certificate"):
+        return str(obj.get("spec", "secretName")), None
+    if obj.kind == "OnePasswordItem":
+        return obj.name, None
     return None
 
 
-def _has_foreign_annotation(one: Object) -> bool:
+def _has_foreign_annotation(obj: Object) -> bool:
     """Whether an annotation may make a controller add keys. Annotations of deployment tools do not."""
     harmless = ("argocd.argoproj.io/", "kustomize.", "reloader.", "sealedsecrets.bitnami.com/cluster-wide")
-    return any(not key.startswith(harmless) for key in one.get("metadata", "annotations", default={}))
+    return any(not key.startswith(harmless) for key in obj.get("metadata", "annotations", default={}))
 
 
-def _external_keys(one: Object) -> frozenset[str] | None:
-    target = one.get("spec", "target", default={})
+def _external_keys(obj: Object) -> frozenset[str] | None:
+    target = obj.get("spec", "target", default={})
     template = get(target, "template", default={})
     if template.get("templateFrom") or target.get("creationPolicy") in ("Merge", "None"):
         return None
     keys = set(get(template, "data", default={}))
     if not keys or template.get("mergePolicy") == "Merge":
-        if one.get("spec", "dataFrom"):
+        if obj.get("spec", "dataFrom"):
             return None
-        keys |= {str(entry.get("secretKey")) for entry in maps(one.get("spec", "data"))}
+        keys |= {str(entry.get("secretKey")) for entry in maps(obj.get("spec", "data"))}
     return None if any("{{" in key or "${" in key for key in keys) else frozenset(keys) or None

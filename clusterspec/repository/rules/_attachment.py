@@ -17,15 +17,15 @@ _NEVER_ATTACHED = re.compile(
 )
 """Matches shared filesystems, and node-local disks, whose second pod is scheduled to the same node."""
 _ATTACHES = re.compile(r"longhorn|ceph|csi|piraeus|linstor")
-_BRINGS_A_FOLDER_CLASS = re.compile(r"\b(?:k3s|k3d|microk8s|minikube|local-path)\b", re.IGNORECASE)
+_LOCAL_STORAGE_HINT = re.compile(r"\b(?:k3s|k3d|microk8s|minikube|local-path)\b", re.IGNORECASE)
 _ONE_NODE = re.compile(r"\b(?:single|one|1)[- ]node\b", re.IGNORECASE)
-_RELEASES_OF_A_PLATFORM = 3
-_MARKS_THE_DEFAULT = ("default", "defaultClass", "isDefault", "isDefaultClass")
+_MIN_PLATFORM_RELEASES = 3
+_DEFAULT_CLASS_KEYS = ("default", "defaultClass", "isDefault", "isDefaultClass")
 _DEFAULT_ANNOTATION = "storageclass.kubernetes.io/is-default-class"
 
 
 @dataclass(frozen=True, slots=True)
-class _Class:
+class _StorageClass:
     """A StorageClass. ``driver`` is its provisioner, or the chart and values path that create it."""
 
     name: str
@@ -43,43 +43,41 @@ def is_never_attached(repo: Repository, claim: Claim) -> bool:
         if volume.name == claim.volume or is_reserved or (is_of_class and not claim.volume):
             is_folder = any(volume.get("spec", source) for source in ("hostPath", "local", "nfs"))
             return is_folder or bool(_NEVER_ATTACHED.search(str(volume.get("spec", "csi", "driver"))))
-    classes = repo.once("storage classes", lambda: tuple(_classes(repo)))
+    classes = repo.once("storage classes", lambda: tuple(_find_storage_classes(repo)))
     drivers = [
-        known.driver
-        for known in classes
-        if (known.name == claim.class_name if claim.class_name else known.is_default)
+        storage_class.driver
+        for storage_class in classes
+        if (storage_class.name == claim.class_name if claim.class_name else storage_class.is_default)
     ]
     if drivers or claim.class_name:
         return all(map(_NEVER_ATTACHED.search, drivers or [claim.class_name or ""]))
-    return repo.once("only folders", lambda: _has_only_folders(repo, classes))
+    return repo.once("only folders", lambda: _has_only_unattached_storage(repo, classes))
 
 
-def _has_only_folders(repo: Repository, classes: tuple[_Class, ...]) -> bool:
+def _has_only_unattached_storage(repo: Repository, classes: tuple[_StorageClass, ...]) -> bool:
     """Whether all storage that the repository installs or mentions, and so the default class, needs no attach."""
     charts = (*map(_charts.name_of, repo.releases), *_charts.beforehand(repo))
-    drivers = [known.driver for known in classes]
+    drivers = [storage_class.driver for storage_class in classes]
     drivers += (chart for chart in charts if _ATTACHES.search(chart) or "provisioner" in chart)
     if drivers:
         return all(map(_NEVER_ATTACHED.search, drivers))
     # A platform that is installed with charts but has no storage chart uses the distribution's local storage.
-    return len(repo.releases) >= _RELEASES_OF_A_PLATFORM or any(
-        _mentions.saying(repo, _BRINGS_A_FOLDER_CLASS)
-    )
+    return len(repo.releases) >= _MIN_PLATFORM_RELEASES or any(_mentions.saying(repo, _LOCAL_STORAGE_HINT))
 
 
-def _classes(repo: Repository) -> Iterator[_Class]:
-    for one in (*repo.objects, *repo.charted):
-        if one.kind == "StorageClass":
-            is_default = str(one.get("metadata", "annotations", _DEFAULT_ANNOTATION)).lower() == "true"
-            yield _Class(one.name, str(one.get("provisioner")), is_default)
+def _find_storage_classes(repo: Repository) -> Iterator[_StorageClass]:
+    for obj in (*repo.objects, *repo.charted):
+        if obj.kind == "StorageClass":
+            is_default = str(obj.get("metadata", "annotations", _DEFAULT_ANNOTATION)).lower() == "true"
+            yield _StorageClass(obj.name, str(obj.get("provisioner")), is_default)
     for release in repo.releases:
         chart = _charts.name_of(release)
         if chart == "longhorn":
             is_default = get(release.values, "persistence", "defaultClass") is not False
-            yield _Class("longhorn", chart, is_default)
+            yield _StorageClass("longhorn", chart, is_default)
         for path, value in walk(release.values):
             is_class = any(str(step).lower() in _charts.KEYS_OF_CLASSES for step in path[-2:])
             if is_class and isinstance(value, dict) and ("name" in value or "defaultClass" in value):
                 driver = f"{chart} {path} {get(release.values, 'driver', 'config', 'driver', default='')}"
-                is_default = any(value.get(key) is True for key in _MARKS_THE_DEFAULT)
-                yield _Class(str(value.get("name")), f"{driver} {value.get('name')}", is_default)
+                is_default = any(value.get(key) is True for key in _DEFAULT_CLASS_KEYS)
+                yield _StorageClass(str(value.get("name")), f"{driver} {value.get('name')}", is_default)

@@ -119,7 +119,7 @@ def workloads(release: HelmRelease) -> tuple[tuple[str, str], ...] | None:
     if (known := WORKLOADS.get(name_of(release))) is None:
         return None
     stem = full_name(release)
-    pairs = (each.partition(" ") for each in known)
+    pairs = (workload.partition(" ") for workload in known)
     return tuple((kind, stem + suffix) for kind, _, suffix in pairs)
 
 
@@ -146,14 +146,14 @@ def beforehand(repo: Repository) -> Iterator[str]:
             if path and path[-1] in {"chart", "chart_ref"} and isinstance(value, str):
                 yield base(value)
         # A release is usually named after its chart, whose URL may be templated elsewhere.
-        yield from (str(each.get("name")) for each in maps(get(document.body, "releases")))
+        yield from (str(release.get("name")) for release in maps(get(document.body, "releases")))
     yield from (chart for _, chart in by_terraform(repo.blocks))
 
 
 def by_terraform(blocks: Iterable[Block]) -> Iterator[tuple[Block, str]]:
     """The Helm releases of Terraform, with the names of their charts."""
     return (
-        (each, base(str(each.body.get("chart", ""))))
-        for each in blocks
-        if each.labels[:1] == ("helm_release",)
+        (block, base(str(block.body.get("chart", ""))))
+        for block in blocks
+        if block.labels[:1] == ("helm_release",)
     )

@@ -10,7 +10,7 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._words import is_off, rows, table
 from clusterspec.repository.values import Object, Place, get, maps, walk
 
-_ASKING = frozenset({"accessMode", "accessModes", "storageClass", "storageClassName"})
+_VOLUME_KEYS = frozenset({"accessMode", "accessModes", "storageClass", "storageClassName"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,45 +33,50 @@ def claims(repo: Repository) -> Iterator[Claim]:
 
 
 def _claims(repo: Repository) -> Iterator[Claim]:
-    for one in (*repo.objects, *repo.charted):
-        yield from _of_object(one)
+    for obj in (*repo.objects, *repo.charted):
+        yield from _claims_in_object(obj)
     for release in repo.releases:
-        yield from _of_values(release) if release.rendered is None else ()
+        yield from _claims_in_values(release) if release.rendered is None else ()
 
 
-def _of_object(one: Object) -> Iterator[Claim]:
-    if one.kind == "PersistentVolumeClaim":
-        yield _claim(one, (), str(one), one.name)
-    if one.kind == "StatefulSet":
-        for number, each in enumerate(maps(one.get("spec", "volumeClaimTemplates", default=[]))):
-            name = str(get(each, "metadata", "name", default=number))
-            yield _claim(one, ("spec", "volumeClaimTemplates", number), str(one), name)
+def _claims_in_object(obj: Object) -> Iterator[Claim]:
+    if obj.kind == "PersistentVolumeClaim":
+        yield _parse_claim(obj, (), str(obj), obj.name)
+    if obj.kind == "StatefulSet":
+        for number, template in enumerate(maps(obj.get("spec", "volumeClaimTemplates", default=[]))):
+            name = str(get(template, "metadata", "name", default=number))
+            yield _parse_claim(obj, ("spec", "volumeClaimTemplates", number), str(obj), name)
 
 
-def _claim(one: Object, at: tuple[str | int, ...], owner: str, name: str) -> Claim:
-    spec = (*at, "spec")
-    wanted = one.get(*spec, "storageClassName")
+def _parse_claim(obj: Object, path: tuple[str | int, ...], owner: str, name: str) -> Claim:
+    spec = (*path, "spec")
+    class_name = obj.get(*spec, "storageClassName")
     return Claim(
         owner,
-        one.namespace,
+        obj.namespace,
         name,
-        tuple(map(str, one.get(*spec, "accessModes", default=[]))),
-        None if wanted is None else str(wanted),
-        str(one.get(*spec, "volumeName", default="")),
-        one.at(*spec, "accessModes"),
-        one.at(*spec, "storageClassName"),
+        tuple(map(str, obj.get(*spec, "accessModes", default=[]))),
+        None if class_name is None else str(class_name),
+        str(obj.get(*spec, "volumeName", default="")),
+        obj.at(*spec, "accessModes"),
+        obj.at(*spec, "storageClassName"),
     )
 
 
-def _of_values(release: HelmRelease) -> Iterator[Claim]:
+def _claims_in_values(release: HelmRelease) -> Iterator[Claim]:
     """Yield a PVC for each section of a release's values that requests a volume."""
-    for path, each in walk(release.values):
-        value = table(each)
-        if _ASKING.isdisjoint(value) or is_off(release.values, path):
+    for path, section in walk(release.values):
+        value = table(section)
+        if _VOLUME_KEYS.isdisjoint(value) or is_off(release.values, path):
             continue
         modes = rows(value.get("accessModes")) or [value[key] for key in ("accessMode",) if value.get(key)]
         key = next(
-            (each for each in ("storageClass", "storageClassName") if isinstance(value.get(each), str)), ""
+            (
+                candidate
+                for candidate in ("storageClass", "storageClassName")
+                if isinstance(value.get(candidate), str)
+            ),
+            "",
         )
         if modes or key:
             yield Claim(

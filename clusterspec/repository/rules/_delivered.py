@@ -14,76 +14,82 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _spelling
 from clusterspec.repository.values import Object, get
 
-_WANTED = "a source that delivers it"
+_EXPECTED = "a source that delivers it"
 _TERRAFORM = "infra.contrib.fluxcd.io"
 
 
 def lacking(repo: Repository) -> Iterator[Violation]:
     """Report each path that an object needs and its source artifact definitely lacks."""
     for supply in repo.supplies:
-        explained = {(each.place, each.found) for each in supply.undelivered}
-        unused = (each for each in supply.deliveries.defects() if (each.place, each.found) not in explained)
-        for each in (*supply.undelivered, *unused):
+        explained = {(defect.place, defect.found) for defect in supply.undelivered}
+        unused = (
+            defect for defect in supply.deliveries.defects() if (defect.place, defect.found) not in explained
+        )
+        for defect in (*supply.undelivered, *unused):
             yield Violation(
-                each.place, each.object, each.found, _WANTED, cause=each.found, unread=each.unread
+                defect.place, defect.object, defect.found, _EXPECTED, cause=defect.found, unread=defect.unread
             )
-        for one in supply.objects:
-            if steps := _steps_to_source(one):
-                yield from _of_user(repo, supply, one, steps)
+        for obj in supply.objects:
+            if field_path := _source_ref_path(obj):
+                yield from _check_consumer(repo, supply, obj, field_path)
 
 
-def _steps_to_source(one: Object) -> tuple[str, ...]:
-    if one.kind == "HelmRelease":
-        return ("spec", "chartRef") if one.get("spec", "chartRef") else ("spec", "chart", "spec", "sourceRef")
-    is_user = flux.is_kustomization(one) or (one.kind, one.group) == ("Terraform", _TERRAFORM)
+def _source_ref_path(obj: Object) -> tuple[str, ...]:
+    if obj.kind == "HelmRelease":
+        return ("spec", "chartRef") if obj.get("spec", "chartRef") else ("spec", "chart", "spec", "sourceRef")
+    is_user = flux.is_kustomization(obj) or (obj.kind, obj.group) == ("Terraform", _TERRAFORM)
     return ("spec", "sourceRef") if is_user else ()
 
 
-def _of_user(repo: Repository, supply: Supply, one: Object, steps: tuple[str, ...]) -> Iterator[Violation]:
-    reference: Any = one.get(*steps)
+def _check_consumer(
+    repo: Repository, supply: Supply, obj: Object, field_path: tuple[str, ...]
+) -> Iterator[Violation]:
+    reference: Any = obj.get(*field_path)
     if get(reference, "kind") not in (ARTIFACT, "GitRepository"):
         return
-    delivery = supply.deliveries.of(reference, one)
+    delivery = supply.deliveries.of(reference, obj)
     if delivery is None:
-        yield from _without_generator(repo, supply, one, steps)
+        yield from _check_missing_generator(repo, supply, obj, field_path)
     elif delivery.defects:
         return
-    elif one.kind == "Terraform":
-        yield from _of_terraform(repo, one, delivery)
-    elif (chart := one.get("spec", "chart", "spec", "chart")) is not None:
+    elif obj.kind == "Terraform":
+        yield from _check_terraform(repo, obj, delivery)
+    elif (chart := obj.get("spec", "chart", "spec", "chart")) is not None:
         # A chart that is missing from the repository is already reported as unread.
         path = join("", str(chart))
         if path in repo.files.folders and delivery.lacks(join(path, "Chart.yaml")):
-            found = f"its source does not deliver the chart {path}"
-            yield Violation(one.at("spec", "chart", "spec", "chart"), str(one), found, _WANTED)
+            message = f"its source does not deliver the chart {path}"
+            yield Violation(obj.at("spec", "chart", "spec", "chart"), str(obj), message, _EXPECTED)
 
 
-def _without_generator(
-    repo: Repository, supply: Supply, one: Object, steps: tuple[str, ...]
+def _check_missing_generator(
+    repo: Repository, supply: Supply, obj: Object, field_path: tuple[str, ...]
 ) -> Iterator[Violation]:
     """Report a missing artifact only if its name is a typo or the change removed it: any controller may create it."""
-    name, place = str(one.get(*steps, "name")), one.at(*steps)
-    alike = sorted(other for other in supply.deliveries.artifacts if _spelling.is_one_slip_away(name, other))
+    name, place = str(obj.get(*field_path, "name")), obj.at(*field_path)
+    similar = sorted(
+        other for other in supply.deliveries.artifacts if _spelling.is_one_slip_away(name, other)
+    )
     earlier = repo.earlier.supplies if repo.earlier else ()
-    if alike or any(name in each.deliveries.artifacts for each in earlier):
-        found = f"no ArtifactGenerator makes its source {name}" + "".join(
-            f", and there is {other}" for other in alike[:1]
+    if similar or any(name in old_supply.deliveries.artifacts for old_supply in earlier):
+        message = f"no ArtifactGenerator makes its source {name}" + "".join(
+            f", and there is {other}" for other in similar[:1]
         )
-        unread = next((each for each in repo.unread if each.place == place), None)
-        yield Violation(place, str(one), found, "the name of an artifact", cause=name, unread=unread)
+        unread = next((unreadable for unreadable in repo.unread if unreadable.place == place), None)
+        yield Violation(place, str(obj), message, "the name of an artifact", cause=name, unread=unread)
 
 
-def _of_terraform(repo: Repository, one: Object, delivery: Delivery) -> Iterator[Violation]:
+def _check_terraform(repo: Repository, obj: Object, delivery: Delivery) -> Iterator[Violation]:
     """Check that the source contains a Terraform object's folder and the local modules that it calls."""
-    root = path_of(one)
+    root = path_of(obj)
     waiting, seen = [root], {root}
     while waiting:
         folder = waiting.pop()
         if delivery.lacks(folder):
-            found = (
+            message = (
                 f"its source does not deliver the {'path' if folder == root else 'module'} {folder or '.'}"
             )
-            yield Violation(one.at("spec", "path"), str(one), found, _WANTED, cause=found)
+            yield Violation(obj.at("spec", "path"), str(obj), message, _EXPECTED, cause=message)
         files = {file for path, file in delivery.files.items() if folder_of(path) == folder}
         for block in repo.blocks:
             called = str(block.body.get("source")) if block.kind == "module" and block.file in files else ""

@@ -23,12 +23,12 @@ OTHERWISE = re.compile(
 
 def current(repo: Repository) -> Iterator[Text]:
     """The documents about the current state."""
-    return (each for each in repo.texts if not PAST.search(each.file))
+    return (document for document in repo.texts if not PAST.search(document.file))
 
 
 def lines(text: Text) -> Iterator[Line]:
     """The lines of a document about the current state."""
-    return (each for each in text.lines if not OTHERWISE.search(f"{each.heading} {each.text}"))
+    return (line for line in text.lines if not OTHERWISE.search(f"{line.heading} {line.text}"))
 
 
 def why_not_applicable(repo: Repository) -> str:

@@ -63,25 +63,27 @@ class Gap:
         body = self.user.values if isinstance(self.user, HelmRelease) else self.user.body
         if self.target.kind == "Namespace":
             return self.user.at("metadata", "namespace")
-        paths = _paths(body, self.wanted or self.target.name) or _paths(body, self.target.name)
+        paths = _find_paths(body, self.wanted or self.target.name) or _find_paths(body, self.target.name)
         words = self.reference.where.lower().split()
-        return self.user.at(*max(paths, key=lambda path: _fit(path, self.target, words), default=("spec",)))
+        return self.user.at(
+            *max(paths, key=lambda path: _score_path(path, self.target, words), default=("spec",))
+        )
 
 
-def _paths(body: Any, text: str) -> list[tuple[str | int, ...]]:
+def _find_paths(body: Any, text: str) -> list[tuple[str | int, ...]]:
     return [path for path, value in walk(body) if isinstance(value, str | int) and str(value) == text]
 
 
-def _fit(path: tuple[str | int, ...], target: Ref, words: list[str]) -> int:
+def _score_path(path: tuple[str | int, ...], target: Ref, words: list[str]) -> int:
     """Score how much a field path looks like a reference to the target. An object often has the same name itself."""
     steps = [str(step).lower() for step in path]
-    named = any(target.kind.lower() in step or step in words for step in steps[-3:])
-    return 2 * named - ("metadata" in steps or "labels" in str(steps) or "selector" in steps)
+    names_target = any(target.kind.lower() in step or step in words for step in steps[-3:])
+    return 2 * names_target - ("metadata" in steps or "labels" in str(steps) or "selector" in steps)
 
 
-def ref_of(one: Object) -> Ref:
+def ref_of(obj: Object) -> Ref:
     """An object's name in a snapshot."""
-    return Ref(kind_of(one.kind, one.api_version), one.namespace, one.name)
+    return Ref(kind_of(obj.kind, obj.api_version), obj.namespace, obj.name)
 
 
 class Rendered:
@@ -90,70 +92,70 @@ class Rendered:
     def __init__(self, applied: Applied) -> None:
         self.users: dict[Ref, Object | HelmRelease] = {}
         self.malformed: list[Object] = []
-        items: dict[Ref, dict[str, Any]] = {}
-        for one in applied.objects:
-            item = _item(one)
-            if not _is_wellformed(item):
-                self.malformed.append(one)
-                item = {key: item[key] for key in ("apiVersion", "kind", "metadata")}
-                if not _is_wellformed(item):
+        manifests: dict[Ref, dict[str, Any]] = {}
+        for obj in applied.objects:
+            manifest = _to_manifest(obj)
+            if not _is_wellformed(manifest):
+                self.malformed.append(obj)
+                manifest = {key: manifest[key] for key in ("apiVersion", "kind", "metadata")}
+                if not _is_wellformed(manifest):
                     continue
-            ref = ref_of(one)
+            ref = ref_of(obj)
             # Objects with the same name may belong to different clusters, so their keys and ports are unknown.
-            if ref in items and items[ref] != item:
-                item.pop("data", None)
-                get(item, "spec", default={}).pop("ports", None)
-            items[ref], self.users[ref] = item, one
-        items |= _secrets(applied)
+            if ref in manifests and manifests[ref] != manifest:
+                manifest.pop("data", None)
+                get(manifest, "spec", default={}).pop("ports", None)
+            manifests[ref], self.users[ref] = manifest, obj
+        manifests |= _collect_secrets(applied)
         for number, release in enumerate(applied.releases):
-            item = _bare(ref := Ref(_VALUES, release.namespace, str(number))) | {
-                "spec": _in_force(release.values)
+            manifest = _build_stub(ref := Ref(_VALUES, release.namespace, str(number))) | {
+                "spec": _effective_values(release.values)
             }
-            if release.rendered is None and release.local is None and _is_wellformed(item):
-                items[ref], self.users[ref] = item, release
-        kinds = {target.kind for target in _snapshot(list(items.values())).derived(References).to}
-        self.snapshot = _snapshot(list(items.values()), kinds | {ref.kind for ref in items})
+            if release.rendered is None and release.local is None and _is_wellformed(manifest):
+                manifests[ref], self.users[ref] = manifest, release
+        kinds = {target.kind for target in _build_snapshot(list(manifests.values())).derived(References).to}
+        self.snapshot = _build_snapshot(list(manifests.values()), kinds | {ref.kind for ref in manifests})
         self.references = self.snapshot.derived(References)
 
     def gaps(self) -> Iterator[Gap]:
         """The required references that do not resolve."""
-        yield from self._missing()
+        yield from self._find_missing_targets()
         for finding in policy_targets.analyze(self.snapshot):
             if isinstance(user := self.users.get(finding.object), Object):
                 yield from (Gap(user, Reference(target, "its target"), OBJECT) for target in finding.related)
         for user in self.users.values():
             if isinstance(user, Object):
-                yield from self._of_the_api(user)
+                yield from self._check_namespace_and_listeners(user)
 
-    def _missing(self) -> Iterator[Gap]:
+    def _find_missing_targets(self) -> Iterator[Gap]:
         for finding in missing.analyze(self.snapshot):
             target = finding.related[0] if finding.rule is SERVICE_PORT_NOT_FOUND else finding.object
-            item = self.snapshot.get(target)
+            manifest = self.snapshot.get(target)
             for ref, reference in self.references.to[target]:
                 if (user := self.users.get(ref)) is None or not _is_required(user, reference):
                     continue
                 if finding.rule is NOT_FOUND:
                     yield Gap(user, reference, OBJECT)
-                elif finding.rule is KEY_NOT_FOUND and reference.key not in ("", *item["data"]):
-                    yield Gap(user, reference, KEY, reference.key, tuple(sorted(item["data"])))
-                elif finding.rule is SERVICE_PORT_NOT_FOUND and missing.lacks_port(item, reference):
-                    ports = (port.get(key) for port in item["spec"]["ports"] for key in ("port", "name"))
+                elif finding.rule is KEY_NOT_FOUND and reference.key not in ("", *manifest["data"]):
+                    yield Gap(user, reference, KEY, reference.key, tuple(sorted(manifest["data"])))
+                elif finding.rule is SERVICE_PORT_NOT_FOUND and missing.lacks_port(manifest, reference):
+                    ports = (port.get(key) for port in manifest["spec"]["ports"] for key in ("port", "name"))
                     yield Gap(
                         user, reference, PORT, str(reference.port), tuple(map(str, filter(None, ports)))
                     )
 
-    def _of_the_api(self, one: Object) -> Iterator[Gap]:
+    def _check_namespace_and_listeners(self, obj: Object) -> Iterator[Gap]:
         """Check namespaces and Gateway listeners. In a live cluster, the API server and route status cover these."""
-        namespace = Ref("Namespace", "", one.namespace)
-        if one.namespace and ENCRYPTED not in one.namespace and namespace not in self.snapshot.objects:
-            yield Gap(one, Reference(namespace, "its namespace"), OBJECT)
-        for parent in maps(one.get("spec", "parentRefs")) if one.group == _GATEWAY_API else ():
-            kind, within = parent.get("kind", "Gateway"), parent.get("namespace") or one.namespace
+        namespace = Ref("Namespace", "", obj.namespace)
+        if obj.namespace and ENCRYPTED not in obj.namespace and namespace not in self.snapshot.objects:
+            yield Gap(obj, Reference(namespace, "its namespace"), OBJECT)
+        for parent in maps(obj.get("spec", "parentRefs")) if obj.group == _GATEWAY_API else ():
+            kind, within = parent.get("kind", "Gateway"), parent.get("namespace") or obj.namespace
             gateway = Ref(str(kind), str(within), str(parent.get("name")))
             listeners = maps(get(self.snapshot.get(gateway), "spec", "listeners"))
             names = tuple(str(listener.get("name")) for listener in listeners)
             if names and (section := parent.get("sectionName")) and section not in names:
-                yield Gap(one, Reference(gateway, "its parentRefs"), LISTENER, str(section), names)
+                yield Gap(obj, Reference(gateway, "its parentRefs"), LISTENER, str(section), names)
 
     def has(self, target: Ref) -> bool:
         """Whether there is such an object."""
@@ -180,56 +182,58 @@ def _is_required(user: Object | HelmRelease, reference: Reference) -> bool:
     )
 
 
-def _snapshot(items: list[dict[str, Any]], complete: set[str] | None = None) -> Snapshot:
-    return Snapshot(items, datetime.now(UTC), dict.fromkeys(complete or (), ("*",)))
+def _build_snapshot(manifests: list[dict[str, Any]], complete: set[str] | None = None) -> Snapshot:
+    return Snapshot(manifests, datetime.now(UTC), dict.fromkeys(complete or (), ("*",)))
 
 
-def _bare(ref: Ref) -> dict[str, Any]:
+def _build_stub(ref: Ref) -> dict[str, Any]:
     return {"apiVersion": "v1", "kind": ref.kind, "metadata": {"name": ref.name, "namespace": ref.namespace}}
 
 
-def _item(one: Object) -> dict[str, Any]:
-    item: dict[str, Any] = _bare(Ref(one.kind, one.namespace, one.name)) | {"apiVersion": one.api_version}
+def _to_manifest(obj: Object) -> dict[str, Any]:
+    manifest: dict[str, Any] = _build_stub(Ref(obj.kind, obj.namespace, obj.name)) | {
+        "apiVersion": obj.api_version
+    }
     # Helm values are searched separately, in the namespace of their release.
-    if argo.is_application(one) or one.kind in ("CustomResourceDefinition", "Secret"):
-        return item
-    annotations = one.get("metadata", "annotations", default={})
-    item["metadata"]["annotations"] = {key: str(value) for key, value in annotations.items()}
-    item |= {key: plain(one.body[key]) for key in ("spec", "roleRef", "webhooks") if key in one.body}
-    if one.kind == "HelmRelease":
-        get(item, "spec", default={}).pop("values", None)
-    if one.kind == "ConfigMap":
-        keys = [*one.get("data", default={}), *one.get("binaryData", default={})]
-        item |= {"data": dict.fromkeys(keys, "")} if keys else {}
-    return item
+    if argo.is_application(obj) or obj.kind in ("CustomResourceDefinition", "Secret"):
+        return manifest
+    annotations = obj.get("metadata", "annotations", default={})
+    manifest["metadata"]["annotations"] = {key: str(value) for key, value in annotations.items()}
+    manifest |= {key: plain(obj.body[key]) for key in ("spec", "roleRef", "webhooks") if key in obj.body}
+    if obj.kind == "HelmRelease":
+        get(manifest, "spec", default={}).pop("values", None)
+    if obj.kind == "ConfigMap":
+        keys = [*obj.get("data", default={}), *obj.get("binaryData", default={})]
+        manifest |= {"data": dict.fromkeys(keys, "")} if keys else {}
+    return manifest
 
 
-def _is_wellformed(item: dict[str, Any]) -> bool:
+def _is_wellformed(manifest: dict[str, Any]) -> bool:
     """Whether the cluster rules can process a manifest. They assume that the API server has validated it."""
     try:
-        named = _snapshot([item]).derived(References).to
-        ports = parts(item, "spec", "ports") if item["kind"] == "Service" else []
+        references = _build_snapshot([manifest]).derived(References).to
+        ports = parts(manifest, "spec", "ports") if manifest["kind"] == "Service" else []
         has_numbers = all(port["port"] for port in ports)
     except (KeyError, TypeError, AttributeError, ValueError):
         return False
-    texts = (text for target in named for text in (target.kind, target.namespace, target.name))
-    keys = (reference.key for uses in named.values() for _, reference in uses)
+    texts = (text for target in references for text in (target.kind, target.namespace, target.name))
+    keys = (reference.key for uses in references.values() for _, reference in uses)
     return has_numbers and all(type(text) is str for text in (*texts, *keys))
 
 
-def _secrets(applied: Applied) -> dict[Ref, dict[str, Any]]:
+def _collect_secrets(applied: Applied) -> dict[Ref, dict[str, Any]]:
     """The Secrets that are written, or that a controller writes; with their keys, where these are known."""
-    found: dict[Ref, dict[str, Any]] = {}
-    for one in applied.objects:
-        if written := written_secret(one):
+    secrets: dict[Ref, dict[str, Any]] = {}
+    for obj in applied.objects:
+        if written := written_secret(obj):
             name, keys = written
-            ref = Ref("Secret", one.namespace, name)
-            is_known = keys is not None and ref not in found
-            found[ref] = _bare(ref) | ({"data": dict.fromkeys(keys or (), "")} if is_known else {})
-    return found
+            ref = Ref("Secret", obj.namespace, name)
+            is_known = keys is not None and ref not in secrets
+            secrets[ref] = _build_stub(ref) | ({"data": dict.fromkeys(keys or (), "")} if is_known else {})
+    return secrets
 
 
-def _in_force(values: Any) -> Any:
+def _effective_values(values: Any) -> Any:
     """Drop disabled sections from Helm values, and turn ``existingSecret`` and ``existingClaim`` into references."""
     if isinstance(values, dict):
         if is_off(values, ()):
@@ -239,5 +243,5 @@ def _in_force(values: Any) -> Any:
             for key, kind in _EXISTING.items()
             if isinstance(values.get(key), str)
         }
-        return {key: _in_force(inner) for key, inner in values.items()} | existing
-    return list(map(_in_force, values)) if isinstance(values, list) else plain(values)
+        return {key: _effective_values(inner) for key, inner in values.items()} | existing
+    return list(map(_effective_values, values)) if isinstance(values, list) else plain(values)

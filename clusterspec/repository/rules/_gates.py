@@ -35,7 +35,7 @@ KINDS = {
     "svc": "Service",
 }
 """Maps ``kubectl`` resource names (singular, without a group) to kinds."""
-_VALUED = {
+_OPTIONS_WITH_VALUE = {
     "-n",
     "--namespace",
     "-o",
@@ -66,8 +66,8 @@ class Wait:
 def line_of(script: Script, place: Place) -> str:
     """Return the text of the script line on which a command starts."""
     lines = script.text.splitlines()
-    at = place.line - script.place.line
-    return lines[at] if 0 <= at < len(lines) else ""
+    index = place.line - script.place.line
+    return lines[index] if 0 <= index < len(lines) else ""
 
 
 def waits(repo: Repository) -> Iterator[Wait]:
@@ -75,18 +75,18 @@ def waits(repo: Repository) -> Iterator[Wait]:
     for script in repo.scripts:
         for command in script.commands:
             if command.name == "kubectl" and _is_gate(script, command):
-                yield from _objects(script, command)
+                yield from _parse_wait_targets(script, command)
 
 
 def _is_gate(script: Script, command: Command) -> bool:
-    words = [each for each in command.words[1:] if not each.startswith("-")]
+    words = [argument for argument in command.words[1:] if not argument.startswith("-")]
     if "wait" in words[:1] or words[:2] == ["rollout", "status"]:
         return True
     return "get" in words and bool(LOOP.search(line_of(script, command.place)))
 
 
-def _objects(script: Script, command: Command) -> Iterator[Wait]:
-    plain: list[str] = []
+def _parse_wait_targets(script: Script, command: Command) -> Iterator[Wait]:
+    positional: list[str] = []
     namespace, skip = "", False
     words = command.words[1:]
     for number, word in enumerate(words):
@@ -96,25 +96,25 @@ def _objects(script: Script, command: Command) -> Iterator[Wait]:
             namespace, skip = (words[number + 1] if number + 1 < len(words) else ""), True
         elif word.startswith("--namespace="):
             namespace = word.partition("=")[2]
-        elif word in _VALUED:
+        elif word in _OPTIONS_WITH_VALUE:
             skip = True
         elif word.startswith(("-", ">", "2>", "|")):
             continue
         else:
-            plain.append(word)
-    names = [each for each in plain if each not in {"wait", "rollout", "status", "get"}]
+            positional.append(word)
+    names = [argument for argument in positional if argument not in {"wait", "rollout", "status", "get"}]
     yield from (
         Wait(kind, namespace, name, command.place, script)
-        for kind, name in _named(names)
+        for kind, name in _parse_resource_names(names)
         if "$" not in name + namespace
     )
 
 
-def _named(words: list[str]) -> Iterator[tuple[str, str]]:
+def _parse_resource_names(words: list[str]) -> Iterator[tuple[str, str]]:
     if not words:
         return
     if "/" in words[0]:
-        pairs = [each.partition("/") for each in words if "/" in each]
+        pairs = [argument.partition("/") for argument in words if "/" in argument]
         yield from ((kind_of(kind), name) for kind, _, name in pairs)
     else:
         yield from ((kind_of(words[0]), name) for name in words[1:])

@@ -17,27 +17,29 @@ def by_key(cluster: Cluster) -> Mapping[Key, FluxKustomization]:
     return cluster.by_key
 
 
-def as_applied(cluster: Cluster, one: FluxKustomization) -> Object:
+def as_applied(cluster: Cluster, kustomization: FluxKustomization) -> Object:
     """The object of a Kustomization. A root applies itself, with the patches of its own folder."""
-    if one is not cluster.root:
-        return one.object
-    return next((other for other in cluster.objects if other.key == one.object.key), one.object)
+    if kustomization is not cluster.root:
+        return kustomization.object
+    return next(
+        (other for other in cluster.objects if other.key == kustomization.object.key), kustomization.object
+    )
 
 
-def parent(cluster: Cluster, one: FluxKustomization) -> FluxKustomization | None:
+def parent(cluster: Cluster, kustomization: FluxKustomization) -> FluxKustomization | None:
     """The Kustomization that yields this one; None for the root."""
-    above = cluster.by_key.get(of_renderer(one.object.renderer))
-    return above if above is not None and above.key != one.key else None
+    owner = cluster.by_key.get(of_renderer(kustomization.object.renderer))
+    return owner if owner is not None and owner.key != kustomization.key else None
 
 
-def ancestors(cluster: Cluster, one: FluxKustomization) -> Iterator[FluxKustomization]:
+def ancestors(cluster: Cluster, kustomization: FluxKustomization) -> Iterator[FluxKustomization]:
     """The Kustomizations above this one, the nearest first."""
-    seen = {one.key}
-    above = parent(cluster, one)
-    while above is not None and above.key not in seen:
-        seen.add(above.key)
-        yield above
-        above = parent(cluster, above)
+    seen = {kustomization.key}
+    owner = parent(cluster, kustomization)
+    while owner is not None and owner.key not in seen:
+        seen.add(owner.key)
+        yield owner
+        owner = parent(cluster, owner)
 
 
 def before(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
@@ -45,42 +47,44 @@ def before(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
 
     These are its dependencies, everything that they depend on or wait for, and the dependencies of its ancestors.
     """
-    known = by_key(cluster)
+    kustomizations = by_key(cluster)
     awaited: dict[Key, set[Key]] = {}
     needs = {
         key: {
             (other.namespace, other.name)
-            for each in (one, *ancestors(cluster, one))
-            for other in each.depends_on
-            if (other.namespace, other.name) in known
+            for member in (kustomization, *ancestors(cluster, kustomization))
+            for other in member.depends_on
+            if (other.namespace, other.name) in kustomizations
         }
-        for key, one in known.items()
+        for key, kustomization in kustomizations.items()
     }
-    for key, one in known.items():
-        above = parent(cluster, one)
-        checked = {(each.kind, each.namespace, each.name) for each in above.health_checks} if above else ()
-        if above is not None and (above.wait or ("Kustomization", *key) in checked):
-            awaited.setdefault(above.key, set()).add(key)
-    return {key: _closure(needs, awaited, key) for key in known}
+    for key, kustomization in kustomizations.items():
+        owner = parent(cluster, kustomization)
+        checked = (
+            {(check.kind, check.namespace, check.name) for check in owner.health_checks} if owner else ()
+        )
+        if owner is not None and (owner.wait or ("Kustomization", *key) in checked):
+            awaited.setdefault(owner.key, set()).add(key)
+    return {key: _closure(needs, awaited, key) for key in kustomizations}
 
 
 def waits_for(cluster: Cluster, ready_before: Before, later: Key, first: Key) -> bool:
     """Whether one Kustomization is applied only after another: it depends on it, or is one of its objects."""
     if later == first or later not in cluster.by_key:
         return False
-    above = ancestors(cluster, cluster.by_key[later])
-    return first in ready_before[later] or any(ancestor.key == first for ancestor in above)
+    owner = ancestors(cluster, cluster.by_key[later])
+    return first in ready_before[later] or any(ancestor.key == first for ancestor in owner)
 
 
 def _closure(needs: Mapping[Key, set[Key]], awaited: Mapping[Key, set[Key]], start: Key) -> frozenset[Key]:
-    found: set[Key] = set()
+    reachable: set[Key] = set()
     waiting = list(needs.get(start, ()))
     while waiting:
-        one = waiting.pop()
-        if one not in found:
-            found.add(one)
-            waiting += (*needs.get(one, ()), *awaited.get(one, ()))
-    return frozenset(found)
+        key = waiting.pop()
+        if key not in reachable:
+            reachable.add(key)
+            waiting += (*needs.get(key, ()), *awaited.get(key, ()))
+    return frozenset(reachable)
 
 
 def of_renderer(renderer: str) -> Key:

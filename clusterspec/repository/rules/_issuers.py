@@ -40,9 +40,9 @@ def issuers(cluster: Cluster) -> dict[tuple[str, str, str], Object]:
 def among(objects: Iterable[Object]) -> dict[tuple[str, str, str], Object]:
     """Index the issuers among the objects by ``Request.key``."""
     return {
-        (each.kind, each.namespace if each.kind == "Issuer" else "", each.name): each
-        for each in objects
-        if each.kind in ("ClusterIssuer", "Issuer") and each.group == GROUP
+        (obj.kind, obj.namespace if obj.kind == "Issuer" else "", obj.name): obj
+        for obj in objects
+        if obj.kind in ("ClusterIssuer", "Issuer") and obj.group == GROUP
     }
 
 
@@ -53,37 +53,43 @@ def requests(repo: Repository, cluster: Cluster) -> Iterator[Request]:
 
 def requested(objects: Iterable[Object], releases: Iterable[HelmRelease]) -> Iterator[Request]:
     """Yield the issuer references in these objects and Helm releases."""
-    for one in objects:
-        if one.kind == "Certificate" and one.group == GROUP:
-            reference = one.get("spec", "issuerRef", default={})
+    for obj in objects:
+        if obj.kind == "Certificate" and obj.group == GROUP:
+            reference = obj.get("spec", "issuerRef", default={})
             if (reference.get("group") or GROUP) == GROUP:
                 kind, name = str(reference.get("kind") or "Issuer"), str(reference.get("name") or "")
-                yield Request(str(one), kind, one.namespace, name, one.at("spec", "issuerRef", "name"))
-        elif one.kind != "CustomResourceDefinition":
+                yield Request(str(obj), kind, obj.namespace, name, obj.at("spec", "issuerRef", "name"))
+        elif obj.kind != "CustomResourceDefinition":
             at = ("metadata", "annotations")
-            yield from _annotated(one.get(*at), partial(one.at, *at), str(one), one.namespace)
+            yield from _find_annotation_references(
+                obj.get(*at), partial(obj.at, *at), str(obj), obj.namespace
+            )
     for release in releases:
         if release.rendered is None:
-            yield from _annotated(release.values, release.at, str(release), release.namespace)
+            yield from _find_annotation_references(
+                release.values, release.at, str(release), release.namespace
+            )
 
 
-def _annotated(values: Any, at: Callable[..., Place], by: str, namespace: str) -> Iterator[Request]:
+def _find_annotation_references(
+    values: Any, at: Callable[..., Place], by: str, namespace: str
+) -> Iterator[Request]:
     for path, value in walk(values):
         if path and (kind := ANNOTATIONS.get(str(path[-1]))) and isinstance(value, str):
-            beside = get(values, *path[:-1], default={})
+            annotations = get(values, *path[:-1], default={})
             # A different group means an external issuer.
-            if beside.get(f"{GROUP}/issuer-group", GROUP) == GROUP:
-                given = beside.get(f"{GROUP}/issuer-kind") if kind == "Issuer" else None
-                yield Request(by, str(given or kind), namespace, value, at(*path))
+            if annotations.get(f"{GROUP}/issuer-group", GROUP) == GROUP:
+                explicit_kind = annotations.get(f"{GROUP}/issuer-kind") if kind == "Issuer" else None
+                yield Request(by, str(explicit_kind or kind), namespace, value, at(*path))
 
 
-def environment(one: Object) -> str:
+def environment(obj: Object) -> str:
     """The environment of an ACME issuer by its server's name: "staging", "production", "" for any other issuer."""
-    server = str(one.get("spec", "acme", "server", default=""))
+    server = str(obj.get("spec", "acme", "server", default=""))
     return "" if not server else "staging" if "staging" in server else "production"
 
 
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about issuers does not apply; an empty string when it does."""
-    found = any(issuers(each) for each in repo.clusters)
-    return "" if found else "this repository deploys no cert-manager issuer"
+    has_issuers = any(issuers(cluster) for cluster in repo.clusters)
+    return "" if has_issuers else "this repository deploys no cert-manager issuer"

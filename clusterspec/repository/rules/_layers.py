@@ -33,12 +33,12 @@ def layers(repo: Repository) -> tuple[Layer, ...]:
     folders: dict[str, list[Block]] = {}
     for block in repo.blocks:
         folders.setdefault(str(PurePosixPath(block.file).parent), []).append(block)
-    found = [
-        Layer(folder, int(numbered[1]), tuple(_with_modules(folder, folders, set())))
+    unsorted = [
+        Layer(folder, int(numbered[1]), tuple(_collect_blocks(folder, folders, set())))
         for folder in folders
         if (numbered := _NUMBERED.match(PurePosixPath(folder).name))
     ]
-    return tuple(sorted(found, key=lambda one: (one.number, one.folder)))
+    return tuple(sorted(unsorted, key=lambda layer: (layer.number, layer.folder)))
 
 
 def no_layers(repo: Repository) -> str:
@@ -46,7 +46,7 @@ def no_layers(repo: Repository) -> str:
     return "" if layers(repo) else "there are no numbered Terraform layers (01-…) here"
 
 
-def _with_modules(folder: str, folders: Mapping[str, list[Block]], seen: set[str]) -> Iterator[Block]:
+def _collect_blocks(folder: str, folders: Mapping[str, list[Block]], seen: set[str]) -> Iterator[Block]:
     if folder in seen:
         return
     seen.add(folder)
@@ -54,10 +54,10 @@ def _with_modules(folder: str, folders: Mapping[str, list[Block]], seen: set[str
         yield block
         source = block.body.get("source") if block.kind == "module" else None
         if isinstance(source, str) and source.startswith("."):
-            yield from _with_modules(_joined(folder, source), folders, seen)
+            yield from _collect_blocks(_resolve_path(folder, source), folders, seen)
 
 
-def _joined(folder: str, relative: str) -> str:
+def _resolve_path(folder: str, relative: str) -> str:
     parts = list(PurePosixPath(folder).parts)
     for part in PurePosixPath(relative).parts:
         if part == ".." and parts:
@@ -74,4 +74,4 @@ def depends_on(block: Block) -> tuple[str, ...]:
 
 def text_of(block: Block) -> str:
     """Join all strings in a block and its nested blocks."""
-    return "\n".join(text for each in all_blocks((block,)) for _, text in strings(each.body))
+    return "\n".join(text for nested in all_blocks((block,)) for _, text in strings(nested.body))

@@ -25,9 +25,18 @@ def values(repo: Repository) -> Iterator[tuple[Callable[..., Place], Path, Any]]
 
 
 def _is_machine(body: Any) -> bool:
-    given = table(body)
-    own = {"machine", "cluster", "clusterName", "controlPlane", "worker", "registries", "mirrors", "patches"}
-    return bool(own & given.keys()) or given.get("apiVersion") == "v1alpha1"
+    fields = table(body)
+    talos_keys = {
+        "machine",
+        "cluster",
+        "clusterName",
+        "controlPlane",
+        "worker",
+        "registries",
+        "mirrors",
+        "patches",
+    }
+    return bool(talos_keys & fields.keys()) or fields.get("apiVersion") == "v1alpha1"
 
 
 def texts(repo: Repository) -> Iterator[tuple[Place, str]]:
@@ -42,7 +51,7 @@ def why_not_applicable(repo: Repository) -> str:
     """Why a rule about Talos does not apply; an empty string when it does."""
     terraform = any("talos_" in label for block in repo.blocks for label in block.labels)
     talos = any(
-        get(each.body, "machine") is not None or get(each.body, "talosVersion") is not None
-        for each in repo.documents
+        get(document.body, "machine") is not None or get(document.body, "talosVersion") is not None
+        for document in repo.documents
     )
     return "" if terraform or talos else "this repository has no Talos machine configuration"

@@ -23,7 +23,7 @@ CHART, OPERATOR, UNREAD, BY_HAND = (
     "something unread",
     "a person or a script",
 )
-_OF_ANY_CHART = frozenset(
+_COMMON_KINDS = frozenset(
     "ClusterRole ConfigMap DaemonSet Deployment PersistentVolumeClaim Role Secret Service ServiceAccount "  # noqa: SIM905
     "StatefulSet".split()
 )
@@ -38,8 +38,8 @@ _PASSIVE_KINDS = re.compile(
     r".*(?:Monitor|Rule|Dashboard|Policy|Probe|ScrapeConfig|Endpoint)|ReplicationSource"
 )
 """Kinds whose controller creates only the objects that they name. The same holds for ``_PASSIVE_GROUPS``."""
-_ASKS_FOR_A_CERTIFICATE = ("cert-manager.io/", "kubernetes.io/tls-acme")
-_COPIES = re.compile(r"reflect|replicat|kubed|[./]sync\b")
+_CERTIFICATE_ANNOTATIONS = ("cert-manager.io/", "kubernetes.io/tls-acme")
+_REPLICATION_ANNOTATION = re.compile(r"reflect|replicat|kubed|[./]sync\b")
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,95 +71,106 @@ class Makers:
             if reference.need != "perhaps"
         }
         users |= {
-            id(one) for one in self._custom if one.get("spec", "targetRef") or one.get("spec", "targetRefs")
+            id(obj)
+            for obj in self._custom_resources
+            if obj.get("spec", "targetRef") or obj.get("spec", "targetRefs")
         }
         if target.kind == "Namespace":
-            yield from self._of_namespace(target.name)
+            yield from self._find_namespace_creators(target.name)
         else:
-            yield from self._asked(target)
+            yield from self._find_requested_controllers(target)
             yield from self._charts(target, users)
-            yield from self._operators(target, users)
+            yield from self._find_operators(target, users)
         kind = target.kind.partition(".")[0]
         for written_as in (kind, "ExternalSecret", "SealedSecret") if kind == "Secret" else (kind,):
-            yield from (Maker(UNREAD, said) for said in _unseen.makers(self._repo, written_as, target.name))
-        yield from self._by_hand(target)
+            yield from (
+                Maker(UNREAD, description)
+                for description in _unseen.makers(self._repo, written_as, target.name)
+            )
+        yield from self._find_manual_creators(target)
 
-    def _of_namespace(self, name: str) -> Iterator[Maker]:
+    def _find_namespace_creators(self, name: str) -> Iterator[Maker]:
         for release in self._foreign:
-            beside = release.namespace != name and name in _texts(release.values)
-            if beside and "namespace" in str(release.values).lower():
+            is_mentioned = release.namespace != name and name in _texts(release.values)
+            if is_mentioned and "namespace" in str(release.values).lower():
                 yield Maker(CHART, str(release), named=False)
-        for one in self._custom:
-            if not one.namespace and name in self._texts[id(one)] and not _is_passive(one):
-                yield Maker(OPERATOR, str(one), named=False)
+        for obj in self._custom_resources:
+            if not obj.namespace and name in self._texts[id(obj)] and not _is_passive(obj):
+                yield Maker(OPERATOR, str(obj), named=False)
 
     def _charts(self, target: Ref, users: set[int]) -> Iterator[Maker]:
         for release in self._foreign:
-            is_near = target.namespace in (release.namespace, "") or not release.namespace
+            is_in_scope = target.namespace in (release.namespace, "") or not release.namespace
             # Another release may mention the name only to use the object, but the values do not show which.
             has_name = id(release) not in users and target.name in self._texts[id(release)]
-            if is_near and (has_name or any(stem in target.name for stem in _stems(release))):
+            if is_in_scope and (has_name or any(stem in target.name for stem in _name_prefixes(release))):
                 yield Maker(CHART, str(release), named=id(release) not in users)
             elif _charts.name_of(release) in _NAMED_AFTER_THE_RELEASE:
                 continue
-            elif (is_near and (target.kind in _OF_ANY_CHART or id(release) in users)) or (
+            elif (is_in_scope and (target.kind in _COMMON_KINDS or id(release) in users)) or (
                 has_name and target.namespace in self._texts[id(release)] and target.kind != "Gateway"
             ):
                 yield Maker(CHART, str(release), named=False)
 
-    def _asked(self, target: Ref) -> Iterator[Maker]:
+    def _find_requested_controllers(self, target: Ref) -> Iterator[Maker]:
         """Yield the controllers that create the object because of an annotation or a template."""
         for ref, reference in self._rendered.references.to.get(target, ()):
             user = self._rendered.users.get(ref)
             body = user.values if isinstance(user, HelmRelease) else user and user.get("metadata")
-            if reference.role == "certificate" and any(key in str(body) for key in _ASKS_FOR_A_CERTIFICATE):
+            if reference.role == "certificate" and any(key in str(body) for key in _CERTIFICATE_ANNOTATIONS):
                 yield Maker(OPERATOR, "cert-manager", certain=True)
-        for one in self._applied.objects:
-            if one.name == target.name or (written_secret(one) or ("",))[0] == target.name:
-                marks = [get(inner, "annotations", default={}) for _, inner in walk(one.body)]
-                if _COPIES.search(" ".join(key for annotations in marks for key in annotations)):
-                    yield Maker(OPERATOR, f"a copy of {one}")
-            if (target.kind, target.namespace) == ("PersistentVolumeClaim", one.namespace) and _claims(
-                one, target
+        for obj in self._applied.objects:
+            if obj.name == target.name or (written_secret(obj) or ("",))[0] == target.name:
+                marks = [get(inner, "annotations", default={}) for _, inner in walk(obj.body)]
+                if _REPLICATION_ANNOTATION.search(
+                    " ".join(key for annotations in marks for key in annotations)
+                ):
+                    yield Maker(OPERATOR, f"a copy of {obj}")
+            if (target.kind, target.namespace) == ("PersistentVolumeClaim", obj.namespace) and _creates_pvc(
+                obj, target
             ):
-                yield Maker(OPERATOR, str(one), certain=True)
-            annotations = one.get("metadata", "annotations", default={})
+                yield Maker(OPERATOR, str(obj), certain=True)
+            annotations = obj.get("metadata", "annotations", default={})
             # Reloader annotations only name objects that a workload reads.
             named = (value for key, value in annotations.items() if "reloader" not in key)
-            if one.namespace == target.namespace and target.name in named:
-                yield Maker(OPERATOR, f"an annotation of {one}", named=False)
+            if obj.namespace == target.namespace and target.name in named:
+                yield Maker(OPERATOR, f"an annotation of {obj}", named=False)
 
-    def _operators(self, target: Ref, users: set[int]) -> Iterator[Maker]:
-        for one in self._custom:
-            is_near = one.namespace in (target.namespace, "") or not target.namespace
-            is_passive = _is_passive(one)
-            has_name = id(one) not in users and (
-                target.name in self._texts[id(one)] or one.name == target.name
+    def _find_operators(self, target: Ref, users: set[int]) -> Iterator[Maker]:
+        for obj in self._custom_resources:
+            is_in_scope = obj.namespace in (target.namespace, "") or not target.namespace
+            is_passive = _is_passive(obj)
+            has_name = id(obj) not in users and (
+                target.name in self._texts[id(obj)] or obj.name == target.name
             )
-            if (has_name and not is_passive) or (is_near and not is_passive and one.name in target.name):
-                yield Maker(OPERATOR, str(one))
-            elif target.namespace in self._texts[id(one)] and not is_passive and target.kind in _OF_ANY_CHART:
-                yield Maker(OPERATOR, str(one), named=False)
-            elif one.kind == "Gateway" and is_near and target.kind == "Service" and one.name in target.name:
-                yield Maker(OPERATOR, str(one))
+            if (has_name and not is_passive) or (is_in_scope and not is_passive and obj.name in target.name):
+                yield Maker(OPERATOR, str(obj))
+            elif target.namespace in self._texts[id(obj)] and not is_passive and target.kind in _COMMON_KINDS:
+                yield Maker(OPERATOR, str(obj), named=False)
+            elif (
+                obj.kind == "Gateway" and is_in_scope and target.kind == "Service" and obj.name in target.name
+            ):
+                yield Maker(OPERATOR, str(obj))
         for account in self._creators.get((target.namespace, f"{target.kind.lower()}s"), ()):
             yield Maker(OPERATOR, account, named=False)
 
     @cached_property
-    def _custom(self) -> list[Object]:
-        return [one for one in self._applied.objects if "." in one.group and one.kind != _unseen.DEFINITION]
+    def _custom_resources(self) -> list[Object]:
+        return [obj for obj in self._applied.objects if "." in obj.group and obj.kind != _unseen.DEFINITION]
 
     @cached_property
     def _texts(self) -> dict[int, set[str]]:
-        of_releases = {id(release): _texts(release.values) for release in self._foreign}
-        return of_releases | {id(one): {one.namespace, *_texts(one.body)} for one in self._custom}
+        release_strings = {id(release): _texts(release.values) for release in self._foreign}
+        return release_strings | {
+            id(obj): {obj.namespace, *_texts(obj.body)} for obj in self._custom_resources
+        }
 
     @cached_property
     def _creators(self) -> dict[tuple[str, str], list[str]]:
         """The ServiceAccounts that may create a resource in a namespace: their own, or that of their RoleBinding."""
-        roles = {ref_of(one): one for one in self._applied.objects if one.kind in ("Role", "ClusterRole")}
-        found: dict[tuple[str, str], list[str]] = defaultdict(list)
-        for binding in (one for one in self._applied.objects if one.kind.endswith("RoleBinding")):
+        roles = {ref_of(obj): obj for obj in self._applied.objects if obj.kind in ("Role", "ClusterRole")}
+        accounts: dict[tuple[str, str], list[str]] = defaultdict(list)
+        for binding in (obj for obj in self._applied.objects if obj.kind.endswith("RoleBinding")):
             kind, name = (str(binding.get("roleRef", key)) for key in ("kind", "name"))
             role = roles.get(Ref(kind, binding.namespace * (kind == "Role"), name))
             resources = {
@@ -169,66 +180,68 @@ class Makers:
                 for resource in get(rule, "resources", default=[])
             }
             if "*" in resources or (role is None and name in ("admin", "cluster-admin", "edit")):
-                resources = {f"{kind.lower()}s" for kind in _OF_ANY_CHART}
+                resources = {f"{kind.lower()}s" for kind in _COMMON_KINDS}
             for subject in maps(binding.get("subjects")):
                 namespace = binding.namespace or str(subject.get("namespace"))
                 for resource in resources if subject.get("kind") == "ServiceAccount" else ():
-                    found[namespace, resource].append(f"a pod of the ServiceAccount {subject.get('name')}")
-        return found
+                    accounts[namespace, resource].append(f"a pod of the ServiceAccount {subject.get('name')}")
+        return accounts
 
-    def _by_hand(self, target: Ref) -> Iterator[Maker]:
+    def _find_manual_creators(self, target: Ref) -> Iterator[Maker]:
         kind = target.kind.partition(".")[0]
-        if target.namespace.startswith("kube-") and kind in _OF_ANY_CHART:
+        if target.namespace.startswith("kube-") and kind in _COMMON_KINDS:
             yield Maker(BY_HAND, "the distribution", named=False)
         if target.name.startswith("argocd") and self._repo.synced:
             yield Maker(BY_HAND, "the installation of Argo CD", named=False)
-        for one in self._applied.objects if kind in ("ConfigMap", "Secret") else ():
-            if ENCRYPTED in one.kind + one.name:
-                yield Maker(UNREAD, f"{one.file}, whose names are encrypted too", named=False)
-        for file in _mentions.of_charts(self._repo, target.namespace) if kind in _OF_ANY_CHART else ():
+        for obj in self._applied.objects if kind in ("ConfigMap", "Secret") else ():
+            if ENCRYPTED in obj.kind + obj.name:
+                yield Maker(UNREAD, f"{obj.file}, whose names are encrypted too", named=False)
+        for file in _mentions.of_charts(self._repo, target.namespace) if kind in _COMMON_KINDS else ():
             yield Maker(CHART, f"what {file} installs", named=False)
-        for one in self._unapplied:
-            is_it = (one.kind, one.name) == (kind, target.name) or (
-                kind == "Secret" and (written_secret(one) or ("",))[0] == target.name
+        for obj in self._unapplied_objects:
+            is_target = (obj.kind, obj.name) == (kind, target.name) or (
+                kind == "Secret" and (written_secret(obj) or ("",))[0] == target.name
             )
-            if is_it and one.namespace in (target.namespace, "") and not is_left_out(self._repo, one):
-                yield Maker(BY_HAND, f"somebody who applies {one.file}", named=False)
+            if is_target and obj.namespace in (target.namespace, "") and not is_left_out(self._repo, obj):
+                yield Maker(BY_HAND, f"somebody who applies {obj.file}", named=False)
         yield from (
             Maker(BY_HAND, f"what {file} describes", named=False)
             for file in _mentions.of(self._repo, kind, target.name)
         )
 
     @cached_property
-    def _unapplied(self) -> list[Object]:
-        applied = {one.file for one in self._applied.objects}
-        applied |= {one.file for cluster in self._repo.clusters for one in cluster.objects}
-        return [one for one in (*self._repo.manifests, *self._repo.written) if one.file not in applied]
+    def _unapplied_objects(self) -> list[Object]:
+        applied = {obj.file for obj in self._applied.objects}
+        applied |= {obj.file for cluster in self._repo.clusters for obj in cluster.objects}
+        return [obj for obj in (*self._repo.manifests, *self._repo.written) if obj.file not in applied]
 
 
-def _claims(one: Object, claim: Ref) -> bool:
+def _creates_pvc(obj: Object, claim: Ref) -> bool:
     """Whether a StatefulSet creates this PVC for one of its pods."""
-    templates = maps(one.get("spec", "volumeClaimTemplates"))
+    templates = maps(obj.get("spec", "volumeClaimTemplates"))
     return claim.name.rpartition("-")[0] in (
-        f"{get(template, 'metadata', 'name')}-{one.name}" for template in templates
+        f"{get(template, 'metadata', 'name')}-{obj.name}" for template in templates
     )
 
 
-def _is_passive(one: Object) -> bool:
-    is_general = one.kind.startswith(("Cluster", "Bundle", "ArgoCD", "Rollout")) and not one.kind.endswith(
+def _is_passive(obj: Object) -> bool:
+    is_general = obj.kind.startswith(("Cluster", "Bundle", "ArgoCD", "Rollout")) and not obj.kind.endswith(
         ("Role", "Binding", "Issuer", "Store")
     )
-    return not is_general and bool(_PASSIVE_GROUPS.fullmatch(one.group) or _PASSIVE_KINDS.fullmatch(one.kind))
+    return not is_general and bool(_PASSIVE_GROUPS.fullmatch(obj.group) or _PASSIVE_KINDS.fullmatch(obj.kind))
 
 
-def _stems(release: HelmRelease) -> set[str]:
+def _name_prefixes(release: HelmRelease) -> set[str]:
     overrides = (get(release.values, key, default="") for key in ("fullnameOverride", "nameOverride"))
-    in_common = (
+    global_overrides = (
         get(release.values, "global", key, default="") for key in ("fullnameOverride", "nameOverride")
     )
-    return {release.release_name, _charts.name_of(release), *map(str, (*overrides, *in_common))} - {""}
+    return {release.release_name, _charts.name_of(release), *map(str, (*overrides, *global_overrides))} - {""}
 
 
 def _texts(value: object) -> set[str]:
     """Return all keys and strings in a value."""
-    every = list(walk(value))
-    return {text for _, text in every if isinstance(text, str)} | {str(path[-1]) for path, _ in every if path}
+    entries = list(walk(value))
+    return {text for _, text in entries if isinstance(text, str)} | {
+        str(path[-1]) for path, _ in entries if path
+    }

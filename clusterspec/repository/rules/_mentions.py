@@ -9,29 +9,37 @@ from clusterspec.repository.reading import charts, limits
 from clusterspec.repository.reading.paths import within
 from clusterspec.repository.repository import Repository
 
-_NO_TEXT = (".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg", ".pdf", ".tgz", ".gz", ".zip", ".lock")
+_SKIPPED_SUFFIXES = (".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg", ".pdf", ".tgz", ".gz", ".zip", ".lock")
 _HELM = re.compile(r"helm (?:install|upgrade)|helm_release|core\.helm|^releases:", re.MULTILINE)
 _SHORT_KINDS = {"ConfigMap": "cm|config_map", "Namespace": "ns", "PersistentVolumeClaim": "pvc|volume_claim"}
 
 
 def of(repo: Repository, kind: str, name: str) -> Iterator[str]:
     """Yield the files that mention creating an object."""
-    named = rf"(?<![\w-]){re.escape(name)}(?![\w-])"
-    words = "|".join(filter(None, (re.escape(kind), _SHORT_KINDS.get(kind))))
-    made = rf"(?:create\W+|kind\W+|kubernetes_\w*?)(?:{words})(?:\b|_v1).{{0,200}}?{named}"
+    name_regex = rf"(?<![\w-]){re.escape(name)}(?![\w-])"
+    kind_regex = "|".join(filter(None, (re.escape(kind), _SHORT_KINDS.get(kind))))
+    creation_regex = (
+        rf"(?:create\W+|kind\W+|kubernetes_\w*?)(?:{kind_regex})(?:\b|_v1).{{0,200}}?{name_regex}"
+    )
     if kind == "Namespace":
-        made += rf"|create.?namespace.{{0,300}}?{named}|{named}.{{0,300}}?create.?namespace"
+        creation_regex += (
+            rf"|create.?namespace.{{0,300}}?{name_regex}|{name_regex}.{{0,300}}?create.?namespace"
+        )
     # Secrets are created in too many ways to list, so any mention of the name counts.
-    pattern = re.compile(named if kind == "Secret" else made, re.DOTALL | re.IGNORECASE)
-    texts = repo.once("other texts", lambda: _other_texts(repo))
+    pattern = re.compile(name_regex if kind == "Secret" else creation_regex, re.DOTALL | re.IGNORECASE)
+    texts = repo.once("other texts", lambda: _read_non_manifests(repo))
     return (file for file, text in texts.items() if name in text and pattern.search(text))
 
 
 def of_charts(repo: Repository, namespace: str) -> Iterator[str]:
     """The files that install a chart into a namespace: by Helm itself, a helmfile, Ansible or Terraform."""
-    into = re.compile(rf"(?:\s-n|namespace)\W{{1,20}}{re.escape(namespace)}(?![\w-])")
-    texts = repo.once("other texts", lambda: _other_texts(repo))
-    return (file for file, text in texts.items() if namespace and _HELM.search(text) and into.search(text))
+    namespace_pattern = re.compile(rf"(?:\s-n|namespace)\W{{1,20}}{re.escape(namespace)}(?![\w-])")
+    texts = repo.once("other texts", lambda: _read_non_manifests(repo))
+    return (
+        file
+        for file, text in texts.items()
+        if namespace and _HELM.search(text) and namespace_pattern.search(text)
+    )
 
 
 def installing(repo: Repository, chart: str) -> Iterator[str]:
@@ -42,12 +50,12 @@ def installing(repo: Repository, chart: str) -> Iterator[str]:
 
 def saying(repo: Repository, pattern: re.Pattern[str]) -> Iterator[str]:
     """Yield the non-manifest files that match a pattern."""
-    texts = repo.once("other texts", lambda: _other_texts(repo))
+    texts = repo.once("other texts", lambda: _read_non_manifests(repo))
     return (file for file, text in texts.items() if pattern.search(text))
 
 
-def _other_texts(repo: Repository) -> dict[str, str]:
-    manifests = {one.file for one in repo.written} | {
+def _read_non_manifests(repo: Repository) -> dict[str, str]:
+    manifests = {obj.file for obj in repo.written} | {
         layer.at().file for release in repo.releases for layer in release.layers
     }
     own_charts = [folder for folder in charts.folders(repo.files.names) if folder]
@@ -55,7 +63,7 @@ def _other_texts(repo: Repository) -> dict[str, str]:
         file: repo.files.begin(file, limits.LARGEST_SOURCE)
         for file in repo.files.names
         if file not in manifests
-        and not file.endswith((*_NO_TEXT, "kustomization.yaml"))
+        and not file.endswith((*_SKIPPED_SUFFIXES, "kustomization.yaml"))
         and not file.startswith("clusterspec-")
         and (file.endswith(".md") or not any(within(file, folder) for folder in own_charts))
     }

@@ -16,22 +16,26 @@ from clusterspec.repository.values import get, walk
 
 _COMMENTED_ENTRY = re.compile(r"^[ \t]*(?:#[ \t#]*-|-[ \t]*#)[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
 _COMMENTED_PATH = re.compile(r"^[ \t]*#[ \t#-]*path:[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
-_ASIDE = re.compile(r"(?:.*[._-])?(?:deprecated|disabled|inactive|not[_-]?used|retired|unused)(?:[_-].+)?")
-_TRIAL = re.compile(r"(?:^|[/._-])(?:debug|example|sample|scaffold|skeleton|template|test|testing)[/._-]")
+_DISABLED_FOLDER = re.compile(
+    r"(?:.*[._-])?(?:deprecated|disabled|inactive|not[_-]?used|retired|unused)(?:[_-].+)?"
+)
+_SAMPLE_PATH = re.compile(
+    r"(?:^|[/._-])(?:debug|example|sample|scaffold|skeleton|template|test|testing)[/._-]"
+)
 
 Check = Callable[[Repository], Iterable[Violation | Unsure]]
 
 
 def is_parked(repo: Repository, file: str) -> bool:
     """Whether a file is deliberately not applied: it is commented out, named as unused, or long unreferenced."""
-    parked = repo.once("parked", lambda: _paths(repo))
-    is_meant = not parked.isdisjoint((file, *parents(file))) or bool(_TRIAL.search(file))
-    return is_meant and not is_applied(repo, file)
+    parked = repo.once("parked", lambda: _list_parked_paths(repo))
+    is_deliberate = not parked.isdisjoint((file, *parents(file))) or bool(_SAMPLE_PATH.search(file))
+    return is_deliberate and not is_applied(repo, file)
 
 
 def is_applied(repo: Repository, file: str) -> bool:
     """Whether Flux or Argo CD is known to apply a file, or it has the values of a release."""
-    return file in repo.once("applied", lambda: _applied(repo))
+    return file in repo.once("applied", lambda: _list_applied_files(repo))
 
 
 def is_left_over(repo: Repository, file: str) -> bool:
@@ -40,7 +44,7 @@ def is_left_over(repo: Repository, file: str) -> bool:
     def files() -> set[str]:
         manifests = (*repo.manifests, *repo.written)
         # The first Application is applied by hand.
-        return {one.file for one in manifests} - {one.file for one in manifests if argo.is_application(one)}
+        return {obj.file for obj in manifests} - {obj.file for obj in manifests if argo.is_application(obj)}
 
     has_applier = bool(repo.clusters or repo.synced)
     return has_applier and file in repo.once("files of manifests", files) and not is_applied(repo, file)
@@ -50,54 +54,56 @@ def only_applied(check: Check) -> Check:
     """Wrap a check so that its findings are minor in files that are not applied to a cluster."""
 
     def run_check(repo: Repository) -> Iterator[Violation | Unsure]:
-        for found in check(repo):
-            file = found.place.file
-            yield replace(found, minor=True) if is_parked(repo, file) or is_left_over(repo, file) else found
+        for finding in check(repo):
+            file = finding.place.file
+            yield (
+                replace(finding, minor=True) if is_parked(repo, file) or is_left_over(repo, file) else finding
+            )
 
     return run_check
 
 
-def _applied(repo: Repository) -> set[str]:
+def _list_applied_files(repo: Repository) -> set[str]:
     # `repo.objects` is not used here: without Flux or Argo CD, it contains every manifest.
     objects = (
-        *(one for cluster in repo.clusters for one in cluster.objects),
-        *(one for synced in repo.synced for one in synced.objects),
-        *(one for synced in repo.synced if synced.release for one in synced.release.rendered or ()),
+        *(obj for cluster in repo.clusters for obj in cluster.objects),
+        *(obj for synced in repo.synced for obj in synced.objects),
+        *(obj for synced in repo.synced if synced.release for obj in synced.release.rendered or ()),
         *(repo.charted if repo.clusters else ()),
     )
-    return {one.file for one in objects} | {
+    return {obj.file for obj in objects} | {
         layer.at().file for release in repo.releases for layer in release.layers
     }
 
 
-def _paths(repo: Repository) -> set[str]:
-    found = {
-        *_commented(repo),
-        *_excluded(repo),
-        *(folder for folder in repo.files.folders if _ASIDE.fullmatch(base_of(folder))),
+def _list_parked_paths(repo: Repository) -> set[str]:
+    parked = {
+        *_list_commented_paths(repo),
+        *_list_excluded_folders(repo),
+        *(folder for folder in repo.files.folders if _DISABLED_FOLDER.fullmatch(base_of(folder))),
     }
     for kustomization in (kustomization for kustomization in repo.kustomizations if not kustomization.rooted):
         file = kustomization.object.file
-        if not found.isdisjoint((file, *parents(file))) or _is_given_up(repo, file):
-            found.update(filter(None, (file, kustomization.path)))
-    return found
+        if not parked.isdisjoint((file, *parents(file))) or _is_abandoned(repo, file):
+            parked.update(filter(None, (file, kustomization.path)))
+    return parked
 
 
-def _is_given_up(repo: Repository, file: str) -> bool:
+def _is_abandoned(repo: Repository, file: str) -> bool:
     """Whether a file has been unreferenced for a long time. A forgotten new application is noticed quickly."""
     is_new = repo.earlier is not None and file not in repo.earlier.files
     return not is_new and not NOT_APPLIED.search(file) and history.is_settled(repo.root, file)
 
 
-def _excluded(repo: Repository) -> Iterator[str]:
+def _list_excluded_folders(repo: Repository) -> Iterator[str]:
     """The folders that a generator of an ApplicationSet leaves out."""
-    for one in filter(argo.is_application, repo.written):
-        for _, entry in walk(one.get("spec", "generators")):
+    for obj in filter(argo.is_application, repo.written):
+        for _, entry in walk(obj.get("spec", "generators")):
             if get(entry, "exclude") is True:
                 yield from fnmatch.filter(repo.files.folders, str(get(entry, "path")))
 
 
-def _commented(repo: Repository) -> Iterator[str]:
+def _list_commented_paths(repo: Repository) -> Iterator[str]:
     for file in (file for file in repo.files.names if base_of(file) in NAMES):
         for entry in _COMMENTED_ENTRY.findall(repo.files.glance(file) or ""):
             if (path := join(folder_of(file), entry)) not in (folder_of(file), ""):

@@ -12,19 +12,19 @@ from clusterspec.repository.values import Object, Place
 
 def wrong(repo: Repository) -> Iterator[Violation]:
     """Report paths that are a typo of an existing folder, or whose folder the change removed."""
-    for user, path, place in _named(repo):
+    for referrer, path, place in _list_referenced_paths(repo):
         unread = next((unread for unread in repo.unread if unread.place == place), None)
         if unread is None or unread.elsewhere or path in repo.files.folders:
             continue
-        alike = sorted(folder for folder in repo.files.folders if _spelling.is_one_slip_away(path, folder))
-        if alike or (repo.earlier and path in repo.earlier.files.folders):
-            found = f"its path {path} is no folder of the repository" + "".join(
-                f", and there is {folder}" for folder in alike[:1]
+        similar = sorted(folder for folder in repo.files.folders if _spelling.is_one_slip_away(path, folder))
+        if similar or (repo.earlier and path in repo.earlier.files.folders):
+            message = f"its path {path} is no folder of the repository" + "".join(
+                f", and there is {folder}" for folder in similar[:1]
             )
-            yield Violation(place, str(user), found, "the path of a folder", cause=path, unread=unread)
+            yield Violation(place, str(referrer), message, "the path of a folder", cause=path, unread=unread)
 
 
-def _named(repo: Repository) -> Iterator[tuple[Object, str, Place]]:
+def _list_referenced_paths(repo: Repository) -> Iterator[tuple[Object, str, Place]]:
     for kustomization in repo.kustomizations:
         if kustomization.rooted and kustomization.path:
             yield kustomization.object, kustomization.path, kustomization.object.at("spec", "path")

@@ -21,16 +21,16 @@ _TEMPLATES: dict[str, Path] = {
 KINDS = tuple(_TEMPLATES)
 
 
-def template(one: Object) -> Path | None:
+def template(workload: Object) -> Path | None:
     """Return the field path of an object's pod template, or None if it has none."""
-    return _TEMPLATES.get(one.kind) if one.group in {"", "apps", "batch"} else None
+    return _TEMPLATES.get(workload.kind) if workload.group in {"", "apps", "batch"} else None
 
 
-def containers(one: Object) -> Iterator[tuple[Path, dict[str, Any]]]:
+def containers(workload: Object) -> Iterator[tuple[Path, dict[str, Any]]]:
     """Yield each container and init container of a workload, with its field path."""
-    if (at := template(one)) is None:
+    if (template_path := template(workload)) is None:
         return
     for kind in ("initContainers", "containers"):
-        path = (*at, "spec", kind)
-        for number, container in enumerate(maps(one.get(*path, default=[]))):
+        path = (*template_path, "spec", kind)
+        for number, container in enumerate(maps(workload.get(*path, default=[]))):
             yield (*path, number), container

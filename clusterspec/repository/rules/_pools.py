@@ -32,13 +32,13 @@ class Part:
         return self.ends is not None and self.ends[0] == self.ends[1]
 
 
-def pools(found: tuple[Object, ...]) -> tuple[Object, ...]:
+def pools(objects: tuple[Object, ...]) -> tuple[Object, ...]:
     """The pools among objects."""
     return tuple(
-        each
-        for each in found
-        if (each.kind == "IPAddressPool" and each.group == "metallb.io")
-        or (each.kind == "CiliumLoadBalancerIPPool" and each.group == "cilium.io")
+        obj
+        for obj in objects
+        if (obj.kind == "IPAddressPool" and obj.group == "metallb.io")
+        or (obj.kind == "CiliumLoadBalancerIPPool" and obj.group == "cilium.io")
     )
 
 
@@ -47,25 +47,27 @@ def parts(pool: Object) -> Iterator[Part]:
     if pool.kind == "IPAddressPool":
         written = pool.get("spec", "addresses")
         # A variable of Flux may stand for the whole list.
-        for number, said in enumerate([written] if isinstance(written, str) else _words.rows(written)):
-            yield Part(pool, str(said), pool.at("spec", "addresses", number), _words.span(str(said)))
+        for number, text in enumerate([written] if isinstance(written, str) else _words.rows(written)):
+            yield Part(pool, str(text), pool.at("spec", "addresses", number), _words.span(str(text)))
         return
     for key in ("blocks", "cidrs"):
-        for number, each in enumerate(maps(pool.get("spec", key, default=[]))):
-            first, last = each.get("start"), each.get("stop")
-            said = f"{first}-{last or first}" if first else str(each.get("cidr"))
-            yield Part(pool, said, pool.at("spec", key, number), _words.span(said))
+        for number, block in enumerate(maps(pool.get("spec", key, default=[]))):
+            first, last = block.get("start"), block.get("stop")
+            text = f"{first}-{last or first}" if first else str(block.get("cidr"))
+            yield Part(pool, text, pool.at("spec", key, number), _words.span(text))
 
 
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about pools does not apply; an empty string when it does."""
     return (
         ""
-        if any(pools(each.objects) for each in repo.clusters)
+        if any(pools(cluster.objects) for cluster in repo.clusters)
         else "this repository deploys no load balancer address pool"
     )
 
 
 def clusters(repo: Repository) -> Iterator[tuple[Cluster, tuple[Object, ...]]]:
     """Yield each cluster that has pools, together with its pools."""
-    return ((each, found) for each in repo.clusters if (found := pools(each.objects)))
+    return (
+        (cluster, cluster_pools) for cluster in repo.clusters if (cluster_pools := pools(cluster.objects))
+    )

@@ -29,9 +29,9 @@ class Server:
         """
         if self.release is None:
             return None, self.place
-        own = self.release.object.get("spec", "values", *path)
-        if own is not None:
-            return own, self.release.object.at("spec", "values", *path)
+        override = self.release.object.get("spec", "values", *path)
+        if override is not None:
+            return override, self.release.object.at("spec", "values", *path)
         local = self.release.local
         if local and local.values:
             return get(local.values.body, *path), Place(local.values.file, line(local.values.body, *path))
@@ -40,9 +40,11 @@ class Server:
 
 def servers(repo: Repository) -> Iterator[Server]:
     """The authoritative servers that reach the cluster."""
-    for one in repo.objects:
-        if _pods.template(one) is not None and any(_is_server(each) for _, each in _pods.containers(one)):
-            yield Server(str(one), one.namespace, one.at("metadata", "name"), pods=one)
+    for obj in repo.objects:
+        if _pods.template(obj) is not None and any(
+            _is_server(container) for _, container in _pods.containers(obj)
+        ):
+            yield Server(str(obj), obj.namespace, obj.at("metadata", "name"), pods=obj)
     for release in repo.releases:
         if _charts.name_of(release) in {"pdns", "pdns-auth", "powerdns"}:
             yield Server(
@@ -64,7 +66,7 @@ def why_not_applicable(repo: Repository) -> str:
 
 def services(repo: Repository, server: Server) -> Iterator[Object]:
     """Yield the Services in a server's namespace that expose port 53."""
-    for one in repo.kinds("Service"):
-        ports = [each.get("port") for each in maps(one.get("spec", "ports", default=[]))]
-        if one.namespace == server.namespace and 53 in ports:  # noqa: PLR2004 - DNS
-            yield one
+    for service in repo.kinds("Service"):
+        ports = [port.get("port") for port in maps(service.get("spec", "ports", default=[]))]
+        if service.namespace == server.namespace and 53 in ports:  # noqa: PLR2004 - DNS
+            yield service

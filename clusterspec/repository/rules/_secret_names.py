@@ -32,10 +32,10 @@ def is_reference(value: str) -> bool:
 
 def is_map_of_keys(values: Any, path: tuple[str | int, ...]) -> bool:
     """Whether a value is in a mapping of key names next to the name of their Secret."""
-    beside = get(values, *path[:-2], default={})
-    is_of_keys = len(path) > 1 and re.search(r"keys?$|mapping$", str(path[-2]), re.IGNORECASE) is not None
-    return is_of_keys and any(
-        _NAMES_A_SECRET.fullmatch(key) and isinstance(beside[key], str) for key in beside
+    siblings = get(values, *path[:-2], default={})
+    is_key_mapping = len(path) > 1 and re.search(r"keys?$|mapping$", str(path[-2]), re.IGNORECASE) is not None
+    return is_key_mapping and any(
+        _NAMES_A_SECRET.fullmatch(key) and isinstance(siblings[key], str) for key in siblings
     )
 
 
@@ -59,17 +59,17 @@ def may_be_name(key: str, value: str) -> bool:
     return not (is_generated or key.isupper() or "pass" in key.lower())
 
 
-def is_name(key: str, value: str, beside: Mapping[str, Any]) -> bool:
+def is_name(key: str, value: str, siblings: Mapping[str, Any]) -> bool:
     """Whether a setting names a user, or is one of a pair that names a Secret and its key."""
-    if key.endswith("Secret") and beside.get(f"{key}Key"):
+    if key.endswith("Secret") and siblings.get(f"{key}Key"):
         return True
     if not key.lower().endswith("key") or _GENERATED.match(value) or not _KEY_OF_A_SECRET.fullmatch(value):
         return False
     # An S3 access key is a user name.
     is_user = re.search(r"(?<!secret)(?<!secret_)access[_-]?key$", key, re.IGNORECASE) is not None
-    if is_user or (key.endswith("SecretKey") and beside.get(key.removesuffix("Key"))):
+    if is_user or (key.endswith("SecretKey") and siblings.get(key.removesuffix("Key"))):
         return True
     # Next to a Secret name field, the value is a key name, even if the Secret name is empty.
-    if f"{key.removesuffix('Key')}Name" in beside:
+    if f"{key.removesuffix('Key')}Name" in siblings:
         return True
-    return any(_NAMES_A_SECRET.fullmatch(other) and beside[other] for other in beside if other != key)
+    return any(_NAMES_A_SECRET.fullmatch(other) and siblings[other] for other in siblings if other != key)

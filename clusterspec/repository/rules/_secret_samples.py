@@ -30,7 +30,7 @@ _SETTING = re.compile(
     r"[A-Za-z]{1,15}(?:[-_/., :]{1,2}[A-Za-z]{1,15})*|[\d.:/, ]{1,20}[A-Za-z]{0,2}|(?:/[\w.-]+)+/?"
 )
 """Words, a number with its unit, an address, or a path."""
-_EMPTY_VALUES_OF_A_COPY = 20
+_MIN_EMPTY_VALUES_IN_COPY = 20
 
 
 def is_named_as_sample(file: str) -> bool:
@@ -58,7 +58,7 @@ def is_filler(value: str) -> bool:
 
 def _is_copy_of_defaults(values: Any) -> bool:
     """Whether values began as a copy of the chart's own: nobody writes dozens of empty settings by hand."""
-    return sum(value in ("", [], {}) for _, value in walk(values)) >= _EMPTY_VALUES_OF_A_COPY
+    return sum(value in ("", [], {}) for _, value in walk(values)) >= _MIN_EMPTY_VALUES_IN_COPY
 
 
 def is_default(values: Any, path: tuple[str | int, ...], value: str) -> bool:

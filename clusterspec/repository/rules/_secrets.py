@@ -25,52 +25,52 @@ class SourceReference:
 
 def external(repo: Repository) -> Iterator[Object]:
     """The ExternalSecrets that reach a cluster; without a cluster, those in the files."""
-    found = (*repo.objects, *repo.charted)
-    return (one for one in found if one.kind in KINDS and one.group == GROUP)
+    objects = (*repo.objects, *repo.charted)
+    return (obj for obj in objects if obj.kind in KINDS and obj.group == GROUP)
 
 
-def spec_path(one: Object) -> tuple[str, ...]:
+def spec_path(obj: Object) -> tuple[str, ...]:
     """Return the field path of the ExternalSecret spec within an object."""
-    return ("spec", "externalSecretSpec") if one.kind == "ClusterExternalSecret" else ("spec",)
+    return ("spec", "externalSecretSpec") if obj.kind == "ClusterExternalSecret" else ("spec",)
 
 
-def stores(one: Object) -> Iterator[SourceReference]:
+def stores(obj: Object) -> Iterator[SourceReference]:
     """Every store that an external secret refers to."""
-    spec = spec_path(one)
-    yield from _store(one, (*spec, "secretStoreRef"))
-    for number, _ in enumerate(maps(one.get("spec", "secretStoreRefs", default=[]))):
-        yield from _store(one, ("spec", "secretStoreRefs", number))
+    spec = spec_path(obj)
+    yield from _read_store_reference(obj, (*spec, "secretStoreRef"))
+    for number, _ in enumerate(maps(obj.get("spec", "secretStoreRefs", default=[]))):
+        yield from _read_store_reference(obj, ("spec", "secretStoreRefs", number))
     for key in ("data", "dataFrom"):
-        for number, _ in enumerate(maps(one.get(*spec, key, default=[]))):
-            yield from _store(one, (*spec, key, number, "sourceRef", "storeRef"))
+        for number, _ in enumerate(maps(obj.get(*spec, key, default=[]))):
+            yield from _read_store_reference(obj, (*spec, key, number, "sourceRef", "storeRef"))
 
 
-def _store(one: Object, path: tuple[str | int, ...]) -> Iterator[SourceReference]:
-    reference: dict[str, Any] = one.get(*path, default={})
+def _read_store_reference(obj: Object, path: tuple[str | int, ...]) -> Iterator[SourceReference]:
+    reference: dict[str, Any] = obj.get(*path, default={})
     if name := reference.get("name"):
-        yield SourceReference(one, str(reference.get("kind") or "SecretStore"), str(name), one.at(*path))
+        yield SourceReference(obj, str(reference.get("kind") or "SecretStore"), str(name), obj.at(*path))
 
 
-def generators(one: Object) -> Iterator[SourceReference]:
+def generators(obj: Object) -> Iterator[SourceReference]:
     """Every generator that an external secret takes values from."""
-    spec = spec_path(one)
-    for number, each in enumerate(maps(one.get(*spec, "dataFrom", default=[]))):
+    spec = spec_path(obj)
+    for number, entry in enumerate(maps(obj.get(*spec, "dataFrom", default=[]))):
         path = (*spec, "dataFrom", number, "sourceRef", "generatorRef")
-        if reference := get(each, "sourceRef", "generatorRef"):
+        if reference := get(entry, "sourceRef", "generatorRef"):
             yield SourceReference(
-                one, str(get(reference, "kind")), str(get(reference, "name")), one.at(*path)
+                obj, str(get(reference, "kind")), str(get(reference, "name")), obj.at(*path)
             )
 
 
-def remote(one: Object) -> Iterator[tuple[str, str, Place]]:
+def remote(obj: Object) -> Iterator[tuple[str, str, Place]]:
     """Yield (Secret key, remote key, location) for each fetched value. The Secret key is "" for ``dataFrom``."""
-    spec = spec_path(one)
-    for number, each in enumerate(maps(one.get(*spec, "data", default=[]))):
-        key = str(get(each, "remoteRef", "key", default=""))
-        yield str(get(each, "secretKey", default="")), key, one.at(*spec, "data", number)
-    for number, each in enumerate(maps(one.get(*spec, "dataFrom", default=[]))):
-        if key := get(each, "extract", "key"):
-            yield "", str(key), one.at(*spec, "dataFrom", number)
+    spec = spec_path(obj)
+    for number, entry in enumerate(maps(obj.get(*spec, "data", default=[]))):
+        key = str(get(entry, "remoteRef", "key", default=""))
+        yield str(get(entry, "secretKey", default="")), key, obj.at(*spec, "data", number)
+    for number, entry in enumerate(maps(obj.get(*spec, "dataFrom", default=[]))):
+        if key := get(entry, "extract", "key"):
+            yield "", str(key), obj.at(*spec, "dataFrom", number)
 
 
 def why_not_applicable(repo: Repository) -> str:

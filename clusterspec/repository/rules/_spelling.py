@@ -9,7 +9,7 @@ from clusterspec.repository.reading import limits
 from clusterspec.repository.repository import Repository
 
 _WORD = re.compile(r"[a-z0-9]+")
-_LETTERS_OF_A_WORD = 4
+_MIN_WORD_LENGTH = 4
 """Minimum word length for a typo. Shorter words differ by one letter on purpose, such as rw and ro."""
 
 
@@ -18,7 +18,7 @@ def meant(repo: Repository, name: str, others: Iterable[str], file: str) -> str:
     for other in sorted(others):
         if is_one_slip_away(name, other):
             words = set(_WORD.findall(name)) - set(_WORD.findall(other))
-            if any(_may_be_a_slip(word, name, other) and is_only_in(repo, word, file) for word in words):
+            if any(_may_be_typo(word, name, other) and is_only_in(repo, word, file) for word in words):
                 return other
     return ""
 
@@ -35,23 +35,25 @@ def is_only_in(repo: Repository, text: str, file: str) -> bool:
 
 
 def _files_with(repo: Repository, text: str) -> set[str]:
-    whole = re.compile(rf"(?<![a-z0-9]){re.escape(text)}(?![a-z0-9])")
+    word_pattern = re.compile(rf"(?<![a-z0-9]){re.escape(text)}(?![a-z0-9])")
     texts = repo.once(
         "texts in lower case",
         lambda: {file: repo.files.begin(file, limits.LARGEST_SOURCE).lower() for file in repo.files.names},
     )
-    return {file for file, said in texts.items() if text in said and whole.search(said)}
+    return {file for file, content in texts.items() if text in content and word_pattern.search(content)}
 
 
-def _may_be_a_slip(word: str, name: str, other: str) -> bool:
+def _may_be_typo(word: str, name: str, other: str) -> bool:
     is_swap = sorted(name) == sorted(other)
     is_numbered = re.sub(r"\d", "", name) == re.sub(r"\d", "", other)
-    return not is_numbered and len(word) >= _LETTERS_OF_A_WORD - is_swap
+    return not is_numbered and len(word) >= _MIN_WORD_LENGTH - is_swap
 
 
 def is_one_slip_away(name: str, other: str) -> bool:
     """Whether two names differ by one insertion, deletion, substitution or transposition."""
-    same = next((at for at, letter in enumerate(name) if other[at : at + 1] != letter), len(name))
-    rest, of_other = name[same:], other[same:]
-    is_swap = rest[:2] == of_other[1::-1] and rest[2:] == of_other[2:]
-    return name != other and (is_swap or rest[1:] in (of_other, of_other[1:]) or rest == of_other[1:])
+    prefix_length = next(
+        (index for index, letter in enumerate(name) if other[index : index + 1] != letter), len(name)
+    )
+    rest, other_rest = name[prefix_length:], other[prefix_length:]
+    is_swap = rest[:2] == other_rest[1::-1] and rest[2:] == other_rest[2:]
+    return name != other and (is_swap or rest[1:] in (other_rest, other_rest[1:]) or rest == other_rest[1:])
