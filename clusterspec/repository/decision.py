@@ -44,7 +44,7 @@ class Violation:
     habit: str = field(default="", compare=False)
 
     def __str__(self) -> str:
-        return f"{self.place}: {self.object}: {self.found}; {self.would_satisfy} would satisfy"
+        return f"{self.place}: {self.object}: {self.found}; expected: {self.would_satisfy}"
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -1,4 +1,4 @@
-"""Which rules a repository has switched on: its file ``clusterspec-decisions.toml``.
+"""Read ``clusterspec-decisions.toml``, which enables and disables rules for a repository.
 
 ::
 
@@ -28,13 +28,13 @@ _LISTS = ("enable", "disable", "exclude", "provided")
 
 
 def switched_off(_: Repository) -> str:
-    """Why a rule that is off does not apply."""
+    """Return the skip reason of a disabled rule."""
     return f"it is switched off; {NAME} in the repository can enable it"
 
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """The names of rules, and patterns of files and of objects."""
+    """The enabled and disabled rules, and glob patterns of excluded files and externally provided objects."""
 
     enable: tuple[str, ...] = ()
     disable: tuple[str, ...] = ()
@@ -47,7 +47,7 @@ class Settings:
         return wanted and rule.slug not in self.disable
 
     def applied(self, rules: Iterable[Decision]) -> tuple[Decision, ...]:
-        """The rules; those that are off apply to no repository."""
+        """Return the rules with these settings applied. Disabled rules remain, but are always skipped."""
         return tuple(map(self._applied, rules))
 
     def _applied(self, rule: Decision) -> Decision:
@@ -61,17 +61,17 @@ def load(path: Path, rules: Collection[str]) -> Settings:
     """Read the settings. Raises ``stored.BadFile``."""
     document = stored.toml(path, NAME, FORMAT)[0]
     wrong = [
-        f"the key {key!r} is not known; there are {', '.join(_LISTS)}{stored.meant(key, _LISTS)}"
+        f"the key {key!r} is not known; valid keys are {', '.join(_LISTS)}{stored.meant(key, _LISTS)}"
         for key in document
         if key not in _LISTS
     ]
     for key in _LISTS:
         listed = document.get(key, [])
         if not isinstance(listed, list) or not all(isinstance(each, str) for each in listed):
-            wrong.append(f"{key!r} is not a list of texts")
+            wrong.append(f"{key!r} is not a list of strings")
         elif key == "provided":
             wrong += (
-                f'{each!r} in provided is not like "Secret shop/login"' for each in listed if " " not in each
+                f'{each!r} in provided must have the form "Secret shop/login"' for each in listed if " " not in each
             )
         elif key != "exclude":
             wrong += unknown([each for each in listed if (key, each) != ("enable", ALL)], rules)
@@ -81,7 +81,7 @@ def load(path: Path, rules: Collection[str]) -> Settings:
 
 
 def unknown(names: Iterable[str], rules: Collection[str]) -> Iterator[str]:
-    """A complaint about each name that is no rule."""
+    """Yield an error message for each unknown rule name."""
     for name in names:
         if name not in rules:
             like = difflib.get_close_matches(name, rules, n=1)

@@ -1,4 +1,4 @@
-"""The files in which a repository keeps its settings, waivers and baseline: TOML with the version of its format."""
+"""Read a repository's settings, waivers and baseline files, which are TOML with a schema version."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from clusterspec import userfiles
 from clusterspec.state.formats import Format, Unreadable
 
 LARGEST = 8 * 2**20
-"""Bytes: a baseline of some 40,000 findings."""
+"""Maximum file size in bytes, enough for a baseline of about 40,000 findings."""
 
 
 class BadFile(ValueError):
-    """Such a file is wrong; the message has all that is wrong with it, a line each."""
+    """A settings, waivers or baseline file is invalid. The message has one line per error."""
 
 
 def toml(
@@ -27,12 +27,12 @@ def toml(
     except Unreadable as error:
         raise BadFile(f"{shown} cannot be read: {error}") from None
     except userfiles.Unreadable as error:
-        raise BadFile(f"{shown}: it is not TOML that can be read: {error}") from None
+        raise BadFile(f"{shown}: it cannot be read as TOML: {error}") from None
     except OSError as error:
         raise BadFile(f"{shown}: it cannot be opened: {error.strerror}") from None
     return document, text
 
 
 def meant(key: str, known: Sequence[str]) -> str:
-    """The end of a complaint about an unknown key: the most similar one, if there is any."""
+    """Return a "did you mean" suffix with the closest known key, or "" if none is close."""
     return "".join(f"; did you mean {near}?" for near in difflib.get_close_matches(key[:100], known, n=1))

@@ -1,4 +1,4 @@
-"""The data that every reader returns, with its lines, and unreadable files.
+"""Value types shared by all readers: parsed data with line numbers, and records of unreadable files.
 
 Lines count from 1; files are POSIX paths relative to the repository's root.
 """
@@ -26,10 +26,16 @@ class Place:
 class Unread:
     """A file that could not be read or rendered.
 
-    ``kind`` is one of ``KINDS``. ``text`` is what can be seen of it all the same, None for nothing: a rule that needs
-    this kind is unknown, unless the text has no sign of its subject. ``elsewhere``: it is not in the repository, and
-    the text is its address. Those of one ``cause`` are listed together. ``renderer`` is the Flux Kustomization that
-    lacks it. ``broken``: the defect is in the files, so a controller fails on it too.
+    Attributes:
+        place: The file and line.
+        kind: One of ``KINDS``.
+        why: The reason. Baselines store a hash of this text, so do not reword it.
+        text: The raw content, or None if unavailable. A rule that needs this kind of file gets the verdict
+            "unknown", unless the text shows that the file is irrelevant to the rule.
+        elsewhere: The input is outside the repository, and ``text`` is its URL.
+        cause: Records with the same cause are listed together.
+        renderer: The Flux Kustomization that needs the input.
+        broken: The files themselves are invalid, so a controller would fail too.
     """
 
     place: Place
@@ -93,7 +99,7 @@ def _step(value: Any, step: str | int) -> Any:
 def get(value: Any, *path: str | int, default: Any = None) -> Any:
     """The value at a path: ``get(body, "spec", "healthChecks", 0, "name")``; ``default`` if there is none.
 
-    If the default is a mapping or a list, it also stands for a value of another type.
+    If the default is a mapping or a list, it is also returned for a value of another type.
     """
     for step in path:
         inner = _step(value, step)
@@ -120,12 +126,12 @@ def line(value: Any, *path: str | int) -> int:
 
 
 def maps(value: Any) -> Iterator[dict[str, Any]]:
-    """The mappings among the items of a list; nothing when it is no list."""
+    """Yield the items of a list that are mappings. Yield nothing for any other type."""
     return (each for each in value if isinstance(each, dict)) if isinstance(value, list) else iter(())
 
 
 def walk(value: Any, path: tuple[str | int, ...] = ()) -> Iterator[tuple[tuple[str | int, ...], Any]]:
-    """Every value with its path, from the outside in, in the order of the file."""
+    """Yield every nested value with its path, depth-first and in file order."""
     # A stack is faster than nested generators, and rules walk through everything.
     stack: list[tuple[tuple[str | int, ...], Any]] = [(path, value)]
     while stack:
@@ -146,18 +152,17 @@ class Document:
     body: Any = field(compare=False)
 
     def at(self, *path: str | int) -> Place:
-        """The place of a value of it."""
+        """Return the file and line of the value at a path."""
         return Place(self.file, line(self.body, *path))
 
 
 @dataclass(frozen=True, slots=True)
 class Object:
-    """A Kubernetes object as it reaches the cluster: rendered, substituted, with where it was written.
+    """A Kubernetes object after rendering and variable substitution, with its origin.
 
-    ``source`` is the document that it comes from (``None`` for what a generator made: then ``generated_in`` is
-    the file of that generator). ``renderer`` is the Kustomization (Flux) or the folder that yields it.
-    ``template`` is the text of that file for an object of a chart.
-    Variables with unknown values stay in the body as ``${NAME}``.
+    ``source`` is the original document. For a generated object it is None, and ``generated_in`` is the generator's
+    file. ``renderer`` is the Flux Kustomization or folder that yields the object. ``template`` is the template text
+    for an object from a Helm chart. Unknown variables stay in the body as ``${NAME}``.
     """
 
     api_version: str
@@ -177,12 +182,12 @@ class Object:
 
     @property
     def file(self) -> str:
-        """The file that it was written in."""
+        """The file that defines the object."""
         return self.source.file if self.source else self.generated_in
 
     @property
     def key(self) -> tuple[str, str, str, str]:
-        """Its identity in a cluster: group, kind, namespace, name."""
+        """The object's identity in a cluster: group, kind, namespace and name."""
         return self.group, self.kind, self.namespace, self.name
 
     def __str__(self) -> str:
@@ -199,7 +204,7 @@ class Object:
         return self.source.at(*path)
 
     def _line_in_template(self, path: tuple[str | int, ...]) -> int:
-        """Helm does not tell lines: that of the last key, looking for one after the other below the kind."""
+        """Estimate a field's line in a Helm template by searching for each key in turn. Helm reports no lines."""
         at = max(self.template.find(f"kind: {self.kind}\n"), 0)
         for key in (each for each in path if isinstance(each, str)):
             found = re.compile(rf"(?<![\w.-]){re.escape(key)}:").search(self.template, at)

@@ -40,7 +40,7 @@ _HEADER = re.compile(r"^\s*\[\[\s*[\"']?waiver[\"']?\s*\]\]")
 
 @dataclass(frozen=True, slots=True)
 class Waiver:
-    """One waiver. ``place`` is where it stands."""
+    """One waiver. ``place`` is its location in the waivers file."""
 
     place: Place
     rule: str
@@ -63,7 +63,7 @@ class WaiverProblem:
 
 @dataclass(frozen=True, slots=True)
 class Waivers:
-    """All that is permitted: the waivers of a file, the findings of a baseline, and patterns of excluded files.
+    """All accepted findings: explicit waivers, baseline entries and patterns of excluded files.
 
     ``earlier`` are the findings of the commit that a change is compared with, by ``baseline.identity``.
     """
@@ -88,7 +88,7 @@ class Waivers:
     def problems(
         self, used: Iterable[Waiver], known: Iterable[str], today: date
     ) -> tuple[WaiverProblem, ...]:
-        """Waivers that expired, that name no rule, or that nothing needed."""
+        """Return the waivers that are expired, unused, or name an unknown rule."""
         return tuple(sorted(self._problems(frozenset(used), frozenset(known), today)))
 
     def _problems(
@@ -99,9 +99,9 @@ class Waivers:
             if each.rule not in (UNREAD, *OF_A_CHANGE, *known):
                 yield WaiverProblem(each.place, name, "names a rule that does not exist")
             elif each.expires < today:
-                yield WaiverProblem(each.place, name, f"expired on {each.expires}: mend it, or decide anew")
+                yield WaiverProblem(each.place, name, f"expired on {each.expires}: fix the violation, or extend the waiver")
             elif each not in used and each.rule not in OF_A_CHANGE:
-                yield WaiverProblem(each.place, name, "is not needed any more: take it away")
+                yield WaiverProblem(each.place, name, "is not needed any more: remove it")
 
 
 def load(path: Path, shown: str) -> Waivers:
@@ -119,7 +119,7 @@ def load(path: Path, shown: str) -> Waivers:
         or len(lines) != len(listed)
         or not all(isinstance(each, dict) for each in listed)
     ):
-        raise stored.BadFile(f"{shown}: each waiver is a table under a line [[waiver]]")
+        raise stored.BadFile(f"{shown}: each waiver must be a [[waiver]] table")
     found: list[Waiver] = []
     for at, table in zip(lines, listed, strict=True):
         if complaints := list(_complaints(table)):
@@ -137,7 +137,7 @@ def _complaints(table: dict[str, Any]) -> Iterator[str]:
             yield f"the key {key!r} is not known; a waiver has {', '.join(_KEYS)}{stored.meant(key, _KEYS)}"
     for key in _KEYS[:-1]:
         if not isinstance(table.get(key), str) or not table[key].strip():
-            yield f"{key!r} is missing, or is not a text"
+            yield f"{key!r} is missing, or is not a string"
     expires = table.get("expires")
     if not isinstance(expires, date) or isinstance(expires, datetime):
         yield "'expires' is missing, or is not a date (2030-06-30)"

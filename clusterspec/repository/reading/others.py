@@ -54,7 +54,7 @@ class Others:
     def read(self, flux_objects: Iterable[Object], *, tell: bool) -> None:
         """Render all remaining folders and charts.
 
-        With ``report_errors``, a folder that Kustomize rejects is reported as unread. Otherwise its files are used as
+        With ``tell``, a folder that Kustomize rejects is reported as unread. Otherwise its files are used as
         written.
         """
         inflated = set(self._rendering.folders)

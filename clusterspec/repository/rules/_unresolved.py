@@ -1,4 +1,4 @@
-"""Which references that do not resolve are violations, and which only cannot be judged."""
+"""Classify each unresolved reference as a violation, or as impossible to check from the repository."""
 
 from __future__ import annotations
 
@@ -25,23 +25,23 @@ _NAMESPACED = frozenset(
     "Bucket ConfigMap DaemonSet Deployment Gateway GitRepository GRPCRoute HelmChart HelmRepository HTTPRoute "  # noqa: SIM905
     "Middleware OCIRepository PersistentVolumeClaim Role Secret Service ServiceAccount StatefulSet".split()
 )
-"""Kinds that an owner writes. Of others it is not known here whether they have a namespace, or who makes them."""
+"""Namespaced kinds that users write manifests for. The scope and creator of other kinds are unknown."""
 _BUILT_IN = re.compile(
     r"Namespace (?:default|kube-system|kube-public|kube-node-lease)|PriorityClass system-.*|"
     r"ClusterRole (?:system:.*|admin|cluster-admin|edit|view)|Role kube-system/(?:system:|extension-apiserver-).*|"
     r"Service (?:default/kubernetes|kube-system/kube-dns)|ServiceAccount .*/default|ConfigMap .*/kube-root-ca\.crt"
 )
 _STRICT_GROUPS = re.compile(r"|apps|batch|.*\.k8s\.io|.*\.fluxcd\.io|traefik\..*")
-"""Their references without a namespace mean the object's own; an operator may mean its own instead."""
+"""API groups in which a reference defaults to the object's namespace. Operators may default to their own."""
 
 
 class Unresolved:
-    """Judges the references of one cluster."""
+    """Evaluates the unresolved references of one cluster."""
 
     def __init__(self, repo: Repository, applied: Applied) -> None:
         self._repo, self._applied = repo, applied
         self._rendered = Rendered(applied)
-        # What lies beside the Applications of Argo CD may be a leftover, a patch or a base.
+        # A manifest that no Argo CD Application applies may be a leftover, a patch or a base.
         managed = set(map(id, _applied.managed(repo)))
         self._gaps = [
             gap
@@ -50,10 +50,10 @@ class Unresolved:
         ]
         self._makers = Makers(repo, applied, self._rendered)
         self._known_makers: dict[Ref, Maker | None] = {}
-        self._absent: dict[str, int] = {}
+        self._missing_counts: dict[str, int] = {}
 
     def findings(self) -> Iterator[Violation | Unsure]:
-        """One for each reference."""
+        """Yield at most one finding per unresolved reference."""
         for one in self._rendered.malformed:
             yield Unsure(one.at(), str(one), "what it refers to: a field is missing, or has the wrong type")
         for gap in self._gaps:
@@ -63,12 +63,12 @@ class Unresolved:
                 yield slip
             elif self._counts(gap):
                 found = self._of_object(gap)
-                # What the values of a chart mean is its own matter, unless the name is certainly wrong.
+                # Only the chart knows what its values mean, so report them only if the name is definitely wrong.
                 if isinstance(found, Violation) or (found and not isinstance(gap.user, HelmRelease)):
                     yield found
 
     def _slip(self, gap: Gap) -> Violation | None:
-        """The finding that a name is a misspelling of one that is defined, or is or was in use."""
+        """Return a violation if the name is a typo of a name that is defined, or is or was referenced."""
         target = gap.target
         if not self._is_judged(gap) or PLACEHOLDER.search(str(target)) or self._rendered.namesakes(target):
             return None
@@ -76,7 +76,7 @@ class Unresolved:
         name = _spelling.meant(self._repo, target.name, names, gap.place.file)
         meant = Ref(target.kind, target.namespace, name)
         is_defined = self._rendered.has(meant)
-        # Of two names that nothing defines, one may be as wrong as the other.
+        # If neither name is defined, either could be the typo.
         if not name or (not is_defined and not _spelling.is_established(self._repo, name, target.name)):
             return None
         if target.kind == "Namespace" and target.name in self._created_namespaces:
@@ -87,7 +87,7 @@ class Unresolved:
 
     @cached_property
     def _names(self) -> dict[tuple[str, str], set[str]]:
-        """Those that are defined, and those that are or were in use, by kind and namespace."""
+        """The names that are defined, or are or were referenced, by kind and namespace."""
         in_use = (
             ref for rendered in (self._rendered, *self._earlier_rendered) for ref in rendered.references.to
         )
@@ -97,31 +97,31 @@ class Unresolved:
         return names
 
     def _is_judged(self, gap: Gap) -> bool:
-        """Whether a reference is a matter of this rule, and names nothing that every cluster or this one is given."""
+        """Whether this rule covers a reference, and its target is neither built in nor declared as provided."""
         target = gap.target
         if _OF_OTHER_RULES.fullmatch(target.kind) or gap.reference.role in _ROLES_OF_OTHER_RULES:
             return False
         return not (_BUILT_IN.fullmatch(str(target)) or self._repo.is_provided(str(target)))
 
     def _counts(self, gap: Gap) -> bool:
-        """Whether the target is absent, and is a matter of this rule and of this repository."""
+        """Whether the target is missing and this repository is expected to define it."""
         target, snapshot = gap.target, self._rendered.snapshot
         if not self._is_judged(gap) or self._comes_first(gap):
             return False
         if namesakes := self._rendered.namesakes(target):
             is_strict = isinstance(gap.user, HelmRelease) or _STRICT_GROUPS.fullmatch(gap.user.group)
-            # What is written without a namespace gets one when it is applied.
+            # A manifest without a namespace gets one when it is applied.
             has_namespaces = target.namespace and all(ref.namespace for ref in namesakes)
             return bool(is_strict and has_namespaces and target.kind in _NAMESPACED)
         if self._was_defined(target):
             return True
         if gap.reference.role == "certificate":
             return self._has_certificates
-        # A repository that defines none of a further kind leaves that kind to the cluster.
+        # If the repository defines no object of some other kind, assume that the cluster provides that kind.
         return target.kind in _NAMESPACED or bool(snapshot.of(target.kind))
 
     def _comes_first(self, gap: Gap) -> bool:
-        """Whether it is there before the manifests are applied: by the bootstrap, or by the tool that applies them."""
+        """Whether the bootstrap, Flux or Argo CD creates the target before the manifests are applied."""
         target, user = gap.target, gap.user
         if target.kind == "Namespace":
             return target.name in self._created_namespaces
@@ -141,7 +141,7 @@ class Unresolved:
         names |= {str(one.get("spec", "sync", "name") or one.namespace) for one in instances}
         names |= {str(get(document.body, "instance", "sync", "name")) for document in self._repo.documents}
         names |= {str(get(release.values, "instance", "sync", "name")) for release in self._repo.releases}
-        # A source of this repository that is written, and that nothing applies, is applied by hand.
+        # An unapplied source manifest that points to this repository is assumed to be applied manually.
         applied = {one.name for one in self._repo.objects if one.kind == "GitRepository"}
         own = (
             one for one in self._repo.written if address(str(one.get("spec", "url"))) in self._repo.addresses
@@ -177,7 +177,7 @@ class Unresolved:
 
     @cached_property
     def _earlier(self) -> set[Ref]:
-        """What the manifests of this cluster defined before the change."""
+        """The objects that this cluster's manifests defined before the change."""
         clusters = _applied.by_cluster(self._repo.earlier) if self._repo.earlier else ()
         objects = [
             one for applied in clusters if applied.name == self._applied.name for one in applied.objects
@@ -201,7 +201,7 @@ class Unresolved:
         if target not in self._known_makers:
             self._known_makers[target] = self._maker(gap)
         if maker := self._known_makers[target]:
-            # A baseline leaves out what follows the colon, which changes with other manifests.
+            # The baseline ignores the text from ": not rendered here" on, which depends on other manifests.
             why = f"whether {maker.sort} makes the {target}: not rendered here: {maker.said}"
             return None if maker.certain else Unsure(gap.place, user, why, "maker")
         return _absent(gap, listed(alike) if (alike := list(map(str, self._rendered.alike(target)))) else "")
@@ -214,13 +214,13 @@ class Unresolved:
             return next((maker for maker in self._makers.of(target) if maker.named), None)
         if maker or was_defined or not self._is_often_made_by_hand(gap):
             return maker
-        # An object that nothing uses, with nearly this name, is the one that was meant.
+        # An unreferenced object with a similar name is probably the intended target.
         unused = (ref for ref in self._rendered.alike(target) if ref not in self._rendered.references.to)
         is_misspelt = any(unused) and (target.kind != "Secret" or not self._is_in_values(target))
         return None if is_misspelt else Maker(BY_HAND, "nothing in the repository")
 
     def _is_turned_away(self, gap: Gap) -> bool:
-        """Whether the change points a field from an object in Git to a name that no other file knows."""
+        """Whether the change redirects a reference from an object in Git to a name that no other file mentions."""
         user = next((ref for ref, user in self._rendered.users.items() if user is gap.user), None)
         return any(
             (ref, reference.where) == (user, gap.reference.where)
@@ -238,14 +238,14 @@ class Unresolved:
         return [Rendered(applied) for applied in clusters if applied.name == self._applied.name]
 
     def _is_the_only_absent(self, kind: str) -> bool:
-        """More than one that no controller makes shows that not all of a kind are meant to be in Git."""
-        if kind not in self._absent:
+        """Whether at most one object of a kind is missing. Several suggest that the kind is managed outside Git."""
+        if kind not in self._missing_counts:
             gaps = (gap for gap in self._gaps if gap.target.kind == kind and gap.lacks == _gaps.OBJECT)
             needed = {gap.target for gap in gaps if self._counts(gap)}
-            self._absent[kind] = sum(
+            self._missing_counts[kind] = sum(
                 all(maker.sort == BY_HAND for maker in self._makers.of(ref)) for ref in needed
             )
-        return self._absent[kind] <= 1
+        return self._missing_counts[kind] <= 1
 
     def _is_in_values(self, target: Ref) -> bool:
         alike = self._rendered.alike(target)
@@ -257,7 +257,7 @@ class Unresolved:
         target, snapshot, repo = gap.target, self._rendered.snapshot, self._repo
         has_neighbours = bool(snapshot.of(target.kind, target.namespace))
         if not (repo.clusters or repo.synced) or any(cluster.guessed for cluster in repo.clusters):
-            # Nothing says that these manifests are all that the cluster gets.
+            # The cluster may receive objects other than these manifests.
             return True
         if target.kind in ("Namespace", "Secret"):
             is_of_an_operator = target.kind == "Namespace" and self._has_only_settings(target.name)
@@ -266,7 +266,7 @@ class Unresolved:
             return True
         if target.kind in ("Gateway", "GitRepository"):
             return not snapshot.of(target.kind)
-        # What a bootstrap knows reaches Flux by substituteFrom.
+        # A bootstrap commonly passes its values to Flux through substituteFrom.
         is_of_bootstrap = gap.reference.role == "substitutions"
         return (
             is_of_bootstrap
@@ -275,12 +275,12 @@ class Unresolved:
         )
 
     def _has_only_settings(self, namespace: str) -> bool:
-        """Whether all objects of a namespace are those of an operator, which then is installed by other means."""
+        """Whether a namespace has only custom resources, which means that their operator is installed separately."""
         groups = {one.group for one in self._applied.objects if one.namespace == namespace}
         return not any(map(_STRICT_GROUPS.fullmatch, groups))
 
     def _is_ours(self, namespace: str) -> bool:
-        """Whether the repository fills a namespace, and does not only add to what is installed there otherwise."""
+        """Whether the repository manages a namespace, rather than adding to a separate installation."""
         snapshot = self._rendered.snapshot
         runs_there = any(snapshot.of(kind, namespace) for kind in (*_pods.KINDS, "HelmRelease"))
         return (
@@ -295,12 +295,12 @@ def _absent(gap: Gap, alike: str) -> Violation:
         f"it needs {gap.target} for {gap.where}, which nothing defines"
         + f", and there is {alike}" * bool(alike)
     )
-    wanted = f"a {gap.target.kind} of that name among what is applied, or the name of one that is"
+    wanted = f"an applied {gap.target.kind} with that name, or a reference to an existing one"
     return Violation(gap.place, str(gap.user), found, wanted, cause=str(gap.target))
 
 
 def _may_become(ref: Ref, target: Ref) -> bool:
-    """Whether a name with variables, or a target with some, may turn out to be the same."""
+    """Whether two references could become equal once their variables are substituted."""
     if PLACEHOLDER.search(f"{target.namespace} {target.name}"):
         return True
     pattern = ".*".join(map(re.escape, re.split(r"\$\{[^}]*\}|\{\{.*?\}\}", str(ref))))

@@ -1,4 +1,4 @@
-"""What may define an object that no manifest defines. What was not read is never a violation."""
+"""Find unrendered inputs that may define a missing object. Such an object is never reported as a violation."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ from clusterspec.repository.values import Unread
 
 DEFINITION = "CustomResourceDefinition"
 _DEFINITIONS = re.compile(r"crd|gateway-api", re.IGNORECASE)
-"""An address that has only definitions of kinds."""
+"""Matches URLs that contain only CRDs."""
 _MAKERS = {"Composition", "Object", "ResourceSet"}
 """Kinds that hold the manifests of other objects."""
 
 
 def unless_source_unread(repo: Repository, violation: Violation, kind: str, name: str) -> Violation | Unsure:
-    """The violation that an object is missing; unsure if something that is not rendered may define it."""
+    """Return a missing-object violation, or ``Unsure`` if an unrendered input may define the object."""
     if (maker := next(makers(repo, kind, name), None)) is None:
         return violation
     if _spelling.meant(repo, name, {one.name for one in repo.kinds(kind)}, violation.place.file):
@@ -35,14 +35,14 @@ def makers(repo: Repository, kind: str, name: str) -> Iterator[str]:
         if kind in text and defined.search(text) and (named.search(text) or "<<" in text):
             yield said
     for each in repo.unread:
-        # Beside Flux, what it does not apply counts only if it names the object.
+        # In a Flux repository, an input that Flux does not apply counts only if it mentions the name.
         beside = bool(repo.clusters) and not each.renderer
         if may_define(each, kind, name) and (not beside or each.text is None or named.search(each.text)):
             yield f"what is unread at {each.place.file}"
 
 
 def may_define(unread: Unread, kind: str, name: str) -> bool:
-    """Whether an object may be in something unread."""
+    """Whether an unreadable input could define an object."""
     if unread.kind not in ("yaml", "rendered") or unread.text == "":
         return False
     if unread.text is None:

@@ -1,4 +1,4 @@
-"""Text inside of values: where it stands, and what of it is an address."""
+"""Helpers for searching parsed values for strings, placeholders and IP addresses."""
 
 from __future__ import annotations
 
@@ -16,26 +16,26 @@ __all__ = ["ADDRESS", "NOT_APPLIED", "PLACEHOLDER"]
 
 ADDRESS = re.compile(r"(?<![\d.])(?:\d{1,3}\.){3}\d{1,3}(?![\d.]*\d)")
 PLACEHOLDER = re.compile(r"\$\{|\$\(|\{\{|^\$[A-Za-z_]|^ENC\[|<path:|^ref\+|\bop://")
-"""What stands for a value that is put in later, by whatever program."""
+"""Matches a placeholder that another tool replaces later."""
 
 
 def table(value: Any) -> dict[str, Any]:
-    """A mapping as it is; an empty one for anything else."""
+    """Return the value if it is a mapping, or else an empty mapping."""
     return value if isinstance(value, dict) else {}
 
 
 def rows(value: Any) -> list[Any]:
-    """A list as it is; an empty one for anything else."""
+    """Return the value if it is a list, or else an empty list."""
     return value if isinstance(value, list) else []
 
 
 def is_off(values: Any, path: tuple[str | int, ...]) -> bool:
-    """Whether the values of a chart switch off the part that a path leads into."""
+    """Whether Helm values set ``enabled: false`` at or above a path."""
     return any(get(values, *path[:at], "enabled") is False for at in range(len(path) + 1))
 
 
 def variable(path: tuple[str | int, ...], value: Any) -> tuple[str, Any]:
-    """Name and value of a setting: the key above it, or those of a container's variable ("name" and "value")."""
+    """Return the name and value of a setting, which is a mapping entry or a container ``env`` item."""
     given = table(value)
     if "name" in given and "value" in given:
         return str(given["name"]), given["value"]
@@ -43,12 +43,12 @@ def variable(path: tuple[str | int, ...], value: Any) -> tuple[str, Any]:
 
 
 def strings(value: Any) -> Iterator[tuple[tuple[str | int, ...], str]]:
-    """Every text among the values, with its path."""
+    """Yield every nested string with its path."""
     return ((path, each) for path, each in walk(value) if isinstance(each, str))
 
 
 def everywhere(repo: Repository) -> tuple[tuple[Place, str], ...]:
-    """Every text of the configuration: YAML, Terraform and the commands of scripts."""
+    """Return every string in the repository's YAML, Terraform and script commands, with its location."""
     return repo.once("everywhere", lambda: tuple(_everywhere(repo)))
 
 

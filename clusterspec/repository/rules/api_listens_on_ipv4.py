@@ -14,7 +14,7 @@ SAID = re.compile(r"[\"']?bind-address[\"']?\s*[=:]\s*[\"']([^\"'\s]*)[\"']")
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Addresses of the API server that are not of IPv4."""
+    """Report API server bind addresses that are not IPv4."""
     for place, said in _given(repo):
         if ":" in said:
             found = f"the API server is bound to {said}"
@@ -35,7 +35,7 @@ def _applies(repo: Repository) -> str:
     return _machines.why_not_applicable(repo) or (
         ""
         if next(_given(repo), None)
-        else "where the API listens is left to Talos, which chooses by the address family"
+        else "no bind-address is set, so Talos chooses one by address family"
     )
 
 

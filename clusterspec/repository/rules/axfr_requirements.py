@@ -21,7 +21,7 @@ PRIVILEGED = "pod-security.kubernetes.io/enforce"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Each of the requirements that a server does not meet."""
+    """Report each AXFR requirement that a PowerDNS server does not meet."""
     for server in _powerdns.servers(repo):
         yield from _sysctl(server)
         if _cilium(repo):

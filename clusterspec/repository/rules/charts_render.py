@@ -9,7 +9,7 @@ from clusterspec.repository.repository import Repository
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Charts that Helm refuses by their own text and values, and not for what only a cluster has."""
+    """Report charts that fail to render because of their own templates or values, not for lack of a cluster."""
     for unread in repo.unread:
         if unread.broken:
             wanted = "a chart that `helm template` renders"

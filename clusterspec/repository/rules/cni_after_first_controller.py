@@ -14,12 +14,12 @@ from clusterspec.repository.rules.gates_wait_for_what_exists import vips
 from clusterspec.repository.values import Place
 
 VIP = re.compile(r"\b(?:cluster_vip|cluster_endpoint|api_vip|vip_endpoint|cluster_vip_endpoint)\b")
-"""How Terraform configurations call the address that moves."""
+"""Common Terraform variable names for the API server VIP."""
 WAITS = re.compile(r"\b(?:until|while|sleep|kubectl|curl|wait)\b")
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Releases of a CNI that wait for nothing, or for the VIP."""
+    """Report CNI releases that do not wait for the API server, or that wait for it on the VIP."""
     for layer in _layers.layers(repo):
         known = {f"{each.labels[0]}.{each.labels[1]}": each for each in layer.blocks if len(each.labels) > 1}
         for release in _releases(layer):
@@ -39,7 +39,7 @@ def _of_release(repo: Repository, release: Block, known: dict[str, Block]) -> It
             release.at("depends_on"),
             str(release),
             "it depends on nothing that waits for the API",
-            "a dependency on a wait for the API at the first controller",
+            "depends_on with a resource that waits for the API server on the first control-plane node",
         )
     for gate in gates:
         said = _layers.text_of(gate)
@@ -48,7 +48,7 @@ def _of_release(repo: Repository, release: Block, known: dict[str, Block]) -> It
                 gate.at(),
                 str(gate),
                 f"it waits for the VIP before {release}, which the VIP may need",
-                "the address of the first controller",
+                "the address of the first control-plane node",
             )
 
 
@@ -64,7 +64,7 @@ def _needed(block: Block, known: dict[str, Block]) -> Iterator[Block]:
 
 
 def _text(repo: Repository, block: Block) -> str:
-    """The texts of a gate, with those of a script that it runs."""
+    """Return the text of a block that has a provisioner, including the scripts that it runs."""
     own = _layers.text_of(block)
     called = [each.text for each in repo.scripts if _name(each.place) and _name(each.place) in own]
     return "\n".join((own, *called)) if "provisioner" in {each.kind for each in block.blocks} else ""

@@ -29,12 +29,12 @@ PROGRAMS = {
     "kube-router",
     "weave-net",
 }
-"""Names of the workloads of a CNI, where no chart makes them."""
-SATISFIES = "the CNI among the resources of layer 01 (Terraform), and not in anything that Flux applies"
+"""Names of CNI workloads, for installations without a chart."""
+SATISFIES = "the CNI installed by Terraform layer 01 instead of Flux"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """The releases and workloads of a CNI that Flux applies."""
+    """Report CNI releases and workloads that Flux applies."""
     for cluster in repo.clusters:
         for release in repo.releases_in(cluster):
             if (chart := _charts.name_of(release)) in CHARTS:

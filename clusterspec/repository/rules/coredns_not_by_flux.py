@@ -9,11 +9,11 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _graph
 
 KINDS = ("ConfigMap", "DaemonSet", "Deployment", "Service")
-SATISFIES = "CoreDNS left to Talos, and what must be added to it in the machine configuration"
+SATISFIES = "CoreDNS managed by Talos, with any customisation in the machine configuration"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Whatever Flux writes of the cluster's own CoreDNS."""
+    """Report CoreDNS objects and releases that Flux applies to kube-system."""
     for cluster in repo.clusters:
         for one in cluster.kinds(*KINDS):
             if one.namespace == "kube-system" and one.name in {"coredns", "kube-dns"}:

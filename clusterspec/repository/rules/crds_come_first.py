@@ -43,21 +43,21 @@ OF_KUBERNETES = (
     "storagemigration.k8s.io",
 )
 OF_FLUX = (".toolkit.fluxcd.io", "source.extensions.fluxcd.io", "fluxcd.controlplane.io")
-"""Groups that are there as soon as Flux is."""
+"""API groups that are installed with Flux."""
 OF_THE_CLUSTER = ("cilium.io", "helm.cattle.io", "k3s.cattle.io", "talos.dev")
-"""Groups of a distribution, and of a CNI: Flux does not run without one."""
+"""API groups of distributions and CNI plugins, which must exist before Flux can run."""
 PROJECTS = {"gateway.networking.k8s.io": "gateway-api", "monitoring.coreos.com": "prometheus-operator"}
 _OPERATOR = "flux-operator"
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """For each Kustomization and group of kinds: objects that come before the group is defined."""
+    """Report custom resources that are applied before their CRD, once per Kustomization and API group."""
     earlier = set(_charts.beforehand(repo))
     for cluster in repo.clusters:
         before = _graph.before(cluster)
         by_renderer = {"/".join(key): each for key, each in cluster.by_key.items()}
         used = _used(cluster)
-        # What two Kustomizations apply is a finding of one-owner.
+        # Objects that two Kustomizations apply are reported by the one-owner rule.
         shared = {key for key, count in Counter(one.key for one in cluster.objects).items() if count > 1}
         groups = {group for _, group in used}
         bootstrap = {group for chart in earlier for group in _charts.defined(chart, groups)}
@@ -82,7 +82,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 yield Unsure(place, what, why, group, outside=True)
             else:
                 by = min(each.said for each in providers[group] if each.sure)
-                # Flux tries again until they are defined, unless what defines them waits too.
+                # Flux retries until the CRDs exist, unless their Kustomization waits for this one.
                 may_wait = any(
                     each.key != key and not _graph.waits_for(cluster, before, each.key, key)
                     for each in providers[group]
@@ -93,7 +93,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                     f"Kustomization {renderer} uses kinds of {group}, and does not come after {by}, which defines them",
                     f"a dependency on the Kustomization of {by}"
                     if may_wait
-                    else f"these objects in a Kustomization of their own, which depends on that of {by}",
+                    else f"these objects in a separate Kustomization that depends on the Kustomization of {by}",
                     cause=renderer if all(each.key == key for each in providers[group]) else by,
                     habit="order",
                     minor=may_wait or all(one.key in shared for one in objects),
@@ -101,10 +101,10 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _is_bootstrapped(repo: Repository, group: str) -> bool:
-    """Whether a script, a playbook or a guide applies the definitions of a group, by their file or their project."""
+    """Whether a script, playbook or guide installs the CRDs of an API group."""
     names = "|".join(map(re.escape, {group, PROJECTS.get(group, group)}))
     charts = [chart for chart, groups in _charts.GROUPS.items() if group in groups]
-    # A schema for an editor has such an address too, and ends in .json.
+    # Editor schemas have similar URLs, but end in .json.
     files = _mentions.saying(repo, re.compile(rf"https://\S*(?:{names})\S*\.ya?ml\b"))
     return (
         any(files)
@@ -125,7 +125,7 @@ def _is_in_bootstrap(repo: Repository, group: str) -> bool:
 
 
 def _has_unseen_bootstrap(repo: Repository, earlier: set[str]) -> bool:
-    """Flux cannot install its own operator first. If no file does, the bootstrap is kept elsewhere."""
+    """Whether the bootstrap is outside the repository: Flux Operator is used, but no file installs it first."""
     is_by_operator = any(_charts.name_of(release) == _OPERATOR for release in repo.releases)
     return is_by_operator and _OPERATOR not in earlier and not any(_mentions.installing(repo, _OPERATOR))
 
@@ -135,7 +135,7 @@ def _children(cluster: Cluster, keys: frozenset[_graph.Key]) -> Iterator[_graph.
 
 
 def _is_blind(repo: Repository, keys: set[_graph.Key], group: str) -> bool:
-    """Whether one of these Kustomizations yields something unread that may define the group."""
+    """Whether one of these Kustomizations has unreadable input that may define the API group."""
     return any(
         _graph.of_renderer(each.renderer) in keys and _unseen.may_define(each, _unseen.DEFINITION, group)
         for each in repo.unread
@@ -144,10 +144,10 @@ def _is_blind(repo: Repository, keys: set[_graph.Key], group: str) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class _Provider:
-    """A CustomResourceDefinition, or a release whose chart has it. key: its Kustomization.
+    """A CRD, or a Helm release that installs it. ``key`` is its Kustomization and ``said`` its display name.
 
-    Flux applies the definitions of a Kustomization before its other objects (``staged``), but those of a chart later.
-    It is not ``sure`` if only the name of its chart tells.
+    ``staged`` is true for a plain CRD, which Flux applies before the Kustomization's other objects. ``sure`` is false
+    if the CRD was inferred from the chart name alone.
     """
 
     key: _graph.Key
@@ -158,7 +158,7 @@ class _Provider:
     def in_time(
         self, user: _graph.Key, before: Mapping[_graph.Key, frozenset[_graph.Key]], above: set[_graph.Key]
     ) -> bool:
-        """Whether the kinds are defined before the Kustomization that uses them, below these, is applied."""
+        """Whether the CRDs exist before the Kustomization ``user``, whose ancestors are ``above``, is applied."""
         return self.key in before.get(user, ()) or (self.staged and self.key in (user, *above))
 
 

@@ -17,7 +17,7 @@ Key = tuple[str, str]
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Dependencies on nothing and cycles: of Kustomizations, of HelmReleases, of Terraform objects."""
+    """Report missing dependencies and cycles among Kustomizations, HelmReleases and Terraform objects."""
     for cluster in repo.clusters:
         yield from _kustomizations(repo, cluster)
         for kind in WITH_DEPENDENCIES:
@@ -83,7 +83,7 @@ def _missing(
 
 
 def _cycles(kind: str, edges: Mapping[Key, list[tuple[Key, Place]]]) -> Iterator[Violation]:
-    """One finding for each way back that a walk through the graph meets."""
+    """Report one violation for each back edge in a depth-first search."""
     done: set[Key] = set()
     for start in edges:
         yield from _walk(kind, edges, start, (), done)
@@ -102,7 +102,7 @@ def _walk(
                 place,
                 f"{kind} {'/'.join(key)}",
                 f"a cycle: {names}",
-                "a dependency less, or a part split off that others can wait for",
+                "no cycle: remove a dependency, or split out the part that the others need",
                 "cycle",
             )
         else:

@@ -13,7 +13,7 @@ from clusterspec.repository.values import Place
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Addresses with the host part of a configured address, but another network: they were not renumbered.
+    """Report stale addresses: same host part as a configured address, but a different network.
 
     Other unknown addresses may belong to other networks.
     """
@@ -39,7 +39,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _host(address: IPv4Address) -> tuple[int, int, int]:
-    """What stays when a /16 is renumbered: the first byte and the last two."""
+    """Return the octets that stay the same when a /16 is renumbered: the first and the last two."""
     return address.packed[0], address.packed[2], address.packed[3]
 
 

@@ -19,7 +19,7 @@ QUOTED = re.compile(r"`((?:\./)?[\w.-]+(?:/[\w.-]+)+\.(?:md|py|sh))`")
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Links, and paths in code spans, that lead to no file and no folder of the repository."""
+    """Report links and inline code paths whose target does not exist in the repository."""
     names = set(repo.files.names)
     folders = {parent for name in names for parent in _parents(name)}
     for text in _documents.current(repo):
@@ -36,23 +36,23 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _pointed(line: Line, here: str, folders: set[str]) -> Iterator[tuple[str, str]]:
-    """What a line points at: as it is said, and as a path from the root."""
+    """Yield each link in a line, as written and as a path from the repository root."""
     for link in () if line.fenced else LINK.findall(re.sub(r"`[^`]*`", "", line.text)):
         path = unquote(link.partition("#")[0].partition("?")[0])
         if not path or re.match(r"[a-z][a-z0-9+.-]*:|/|\{|<|\$", path, re.IGNORECASE):
-            continue  # Elsewhere; or below the root of a site that is made of these documents.
+            continue  # An external link, or an absolute path on a generated site.
         wanted = posixpath.normpath(posixpath.join(here, path))
         if not wanted.startswith(".."):
             yield link, wanted
     for path in () if line.fenced else QUOTED.findall(line.text):
         wanted = posixpath.normpath(path)
-        # Below a folder that is here, or it may well be a path on another machine.
+        # Require a top-level folder of this repository; other paths may be on another machine.
         if wanted.partition("/")[0] in folders:
             yield path, wanted
 
 
 def _alternatives(wanted: str, said: str, file: str) -> set[str]:
-    """What a link may mean: a file; or a page of a site that is made of these documents, seen from its own page."""
+    """Return the files that a link may refer to, including pages of a generated documentation site."""
     page = posixpath.normpath(posixpath.join(posixpath.splitext(file)[0], said.partition("#")[0]))
     ends = ("", ".md", "/index.md", "/README.md", "/_index.md")
     return {wanted, *(f"{path}{end}" for path in (wanted, page) for end in ends)}

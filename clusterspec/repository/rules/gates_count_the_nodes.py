@@ -16,7 +16,7 @@ WORKERS = re.compile(r"worker.*count|num_worker")
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Gates that wait for another number of nodes than the configuration makes."""
+    """Report gates whose expected node count differs from the configured count."""
     made = _made(repo)
     for place, count in _gates(repo):
         if made is None:
@@ -28,7 +28,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 place,
                 "gate for the nodes",
                 f"it waits for {count} nodes, and {made} are made",
-                f"{made}, or better the number from Terraform's output",
+                f"a count of {made}, preferably read from a Terraform output",
             )
 
 
@@ -52,7 +52,7 @@ def _made(repo: Repository) -> int | None:
 
 
 def _counts(layer: _layers.Layer) -> dict[str, int]:
-    """The number of each kind of node: what a layer hands to its modules, or else a variable's default."""
+    """Return the node count per role, from a layer's module arguments or variable defaults."""
     found: dict[str, int] = {}
     for block in layer.blocks:
         given = dict(block.body) if block.kind == "module" else {}

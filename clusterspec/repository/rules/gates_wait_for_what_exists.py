@@ -16,7 +16,7 @@ from clusterspec.repository.rules._gates import Wait
 from clusterspec.repository.values import get, maps, walk
 
 BUILTIN = {"default", "flux-system", "kube-node-lease", "kube-public", "kube-system"}
-"""Namespaces that no manifest needs to make."""
+"""Namespaces that exist without a manifest."""
 MADE_BY_MANIFESTS = {
     "DaemonSet",
     "Deployment",
@@ -28,11 +28,11 @@ MADE_BY_MANIFESTS = {
 }
 URL = re.compile(r"https?://((?:\d{1,3}\.){3}\d{1,3})(?::(\d+))?")
 OF_THE_API = {"", "6443", "50000"}
-"""Ports that the address of Kubernetes' and Talos' APIs answers on."""
+"""Ports on which the API VIP serves the Kubernetes and Talos APIs."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Objects, namespaces and addresses that a script waits for and no manifest creates."""
+    """Report objects, namespaces and addresses that a script waits for but no manifest creates."""
     namespaces = _namespaces(repo)
     for wait in _gates.waits(repo):
         if wait.namespace and wait.namespace not in namespaces:
@@ -40,13 +40,13 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 wait.place,
                 _name(wait),
                 f"a gate waits in the namespace {wait.namespace}, which nothing makes",
-                f"the namespace that it is in{_hint(repo, wait)}",
+                f"the object's actual namespace{_hint(repo, wait)}",
             )
         elif wait.kind in MADE_BY_MANIFESTS:
             yield from _object(repo, wait)
         elif wait.kind == "Namespace" and wait.name not in namespaces:
             yield Violation(
-                wait.place, _name(wait), "nothing makes this namespace", "a namespace of the manifests"
+                wait.place, _name(wait), "nothing makes this namespace", "a namespace that the manifests create"
             )
     yield from _addresses(repo)
 
@@ -101,7 +101,7 @@ def _object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
     else:
         there = f"; there is {', '.join(made)}" if made else ""
         yield Violation(
-            wait.place, _name(wait), f"nothing makes it{there}", "the name of a workload that is made"
+            wait.place, _name(wait), f"nothing makes it{there}", "the name of a workload that the manifests create"
         )
 
 
@@ -141,7 +141,7 @@ def _urls(script: Script, command: Command) -> Iterator[tuple[IPv4Address, str]]
 
 
 def configured(repo: Repository) -> tuple[IPv4Network, ...]:
-    """Every address of the manifests and of Terraform, and every network that is smaller than a class B."""
+    """Return every IPv4 address in the manifests and Terraform, and every network up to the size of a /16."""
     found: set[IPv4Network] = set()
     texts = [text for each in repo.documents for _, text in _words.strings(each.body)]
     texts += [text for each in all_blocks(repo.blocks) for _, text in _words.strings(each.body)]
@@ -158,7 +158,7 @@ def configured(repo: Repository) -> tuple[IPv4Network, ...]:
 
 
 def vips(repo: Repository) -> set[IPv4Address]:
-    """The addresses of the API's VIP: those of variables that are called so, and of Talos' interfaces."""
+    """Return the API server VIPs, from Terraform variables and Talos network interfaces."""
     found: set[IPv4Address] = set()
     for block in all_blocks(repo.blocks):
         if block.kind == "variable" and block.labels and re.search(r"cluster_vip|api_vip", block.labels[0]):

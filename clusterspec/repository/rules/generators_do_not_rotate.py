@@ -11,14 +11,14 @@ from clusterspec.repository.rules import _parked, _secrets
 
 YEAR = 8760 * 3600.0
 DEFAULT = 3600.0
-"""Seconds between two refreshes when an ExternalSecret does not say."""
+"""The default refreshInterval of an ExternalSecret, in seconds."""
 RANDOM = {"Password", "SSHKey", "UUID"}
 """Generators of random values; others request a token that expires."""
 SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnce, or the value kept in Vault"
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """External secrets of a random generator that are refreshed within a year."""
+    """Report ExternalSecrets that regenerate a random value more often than once a year."""
     for one in _secrets.external(repo):
         spec = _secrets.spec_path(one)
         random = [use for use in _secrets.generators(one) if use.kind in RANDOM]
@@ -42,7 +42,7 @@ DECISION = Decision(
     incident="eso-generator-rotates",
     applies=lambda repo: (
         ""
-        if any(True for one in _secrets.external(repo) for _ in _secrets.generators(one))
+        if any(True for secret in _secrets.external(repo) for _ in _secrets.generators(secret))
         else "no ExternalSecret takes its value from a generator"
     ),
     check=_parked.only_applied(check),

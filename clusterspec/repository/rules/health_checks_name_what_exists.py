@@ -19,13 +19,13 @@ BUILTIN = {"", "apps", "batch", "autoscaling", "networking.k8s.io", "policy", "r
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Health checks of objects that do not exist, or are created only after the check."""
+    """Report health checks on objects that do not exist, or that are created only after the check."""
     for cluster in repo.clusters:
         before = _graph.before(cluster)
         for one in cluster.kustomizations:
             for checked in one.health_checks:
                 if "${" not in checked.namespace + checked.name:
-                    # Flux ignores the health checks of one that waits for all its objects.
+                    # Flux ignores healthChecks when `wait: true` is set.
                     violations = _check(repo, cluster, one, checked, before)
                     yield from (
                         replace(violation, minor=violation.minor or one.wait) for violation in violations
@@ -53,7 +53,7 @@ def _check(
     if owners:
         late = "/".join(min(owners))
         found = f"it checks {checked}, which {late} brings, and does not depend on {late}"
-        # The check passes once the other has come, unless that one waits for it.
+        # The check passes once the other Kustomization is applied, unless that one depends on this one.
         is_minor = not all(_graph.waits_for(cluster, before, owner, one.key) for owner in owners)
         wanted = f"a dependency on {late}, or no such check"
         yield Violation(checked.place, str(one), found, wanted, cause=f"{one} {late}", minor=is_minor)
@@ -69,7 +69,7 @@ def _check(
             checked.place,
             str(one),
             f"it checks {checked}, and nothing makes that",
-            "the name of an object that this Kustomization, or one that it depends on, brings",
+            "the name of an object that this Kustomization or one of its dependencies creates",
         )
         yield _unseen.unless_source_unread(repo, violation, checked.kind, checked.name)
 
@@ -130,7 +130,7 @@ DECISION = Decision(
     incident="health-check-of-nothing",
     applies=lambda repo: (
         _graph.no_cluster(repo)
-        or ("" if any(each.health_checks for each in repo.kustomizations) else "there are no health checks")
+        or ("" if any(member.health_checks for member in repo.kustomizations) else "there are no health checks")
     ),
     check=check,
 )

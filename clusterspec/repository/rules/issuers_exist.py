@@ -13,11 +13,11 @@ from clusterspec.repository.values import Object, walk
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Certificates, annotations and values that name an issuer which no manifest of the cluster defines."""
+    """Report Certificates, annotations and Helm values that refer to an undefined issuer."""
     for objects, releases in _clusters(repo):
         known = _issuers.among(objects)
         names = ", ".join(sorted({str(each) for each in known.values()})) or "none"
-        # What is written without a namespace gets one when it is applied.
+        # A manifest without a namespace gets one when it is applied.
         anywhere = {(kind, name) for kind, _, name in known}
         for request in _issuers.requested(objects, releases):
             cause = f"{request.kind} {request.name}"
@@ -39,7 +39,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _clusters(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tuple[HelmRelease, ...]]]:
-    """The objects and releases of each cluster; without roots that tell them apart, all are of one."""
+    """Yield the objects and releases of each cluster. Without reliable roots, assume a single cluster."""
     if not repo.clusters or any(each.guessed for each in repo.clusters):
         yield (*repo.objects, *repo.charted), repo.releases
         return
@@ -50,11 +50,11 @@ def _clusters(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tuple[Helm
 
 def _applies(repo: Repository) -> str:
     found = _issuers.among((*repo.objects, *repo.charted))
-    return "" if found else "no issuer of cert-manager reaches a cluster from here"
+    return "" if found else "this repository deploys no cert-manager issuer"
 
 
 def _maker(repo: Repository, name: str) -> str:
-    """A release whose values speak of an issuer of this name: its chart may make it. "" if there is none."""
+    """Return a release whose values mention an issuer with this name, and so may create it. Otherwise ""."""
     for release in repo.releases:
         for path, value in walk(release.values):
             if value == name and any("issuers" in str(each).lower() for each in path):

@@ -10,11 +10,11 @@ from clusterspec.repository.rules import _graph
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """The objects that act once when they are created, and that Flux creates again without a commit."""
+    """Report one-off objects that Flux would recreate, and so run again, without a new commit."""
     for one in (each for cluster in repo.clusters for each in cluster.objects):
         if (one.group, one.kind) == ("velero.io", "Restore"):
             found = "every new cluster restores this backup again"
-            yield Violation(one.at("kind"), str(one), found, "a Restore that a person creates")
+            yield Violation(one.at("kind"), str(one), found, "a Restore that is created manually")
         elif (one.group, one.kind) == ("batch", "Job") and one.get(
             "spec", "ttlSecondsAfterFinished"
         ) is not None:

@@ -14,9 +14,9 @@ from clusterspec.repository.values import Place, Unread
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """The Kustomizations of Flux that no cluster has."""
+    """Report Flux Kustomizations that no cluster applies."""
     for one in repo.kustomizations:
-        # Without a source it is a patch.
+        # A Kustomization without a sourceRef is a patch.
         if one.rooted or one.source is None or NOT_APPLIED.search(one.object.file):
             continue
         if _parked.is_parked(repo, one.object.file):
@@ -32,7 +32,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 one.object.at("metadata", "name"),
                 str(one),
                 "nothing that is applied includes this file",
-                "its file among the resources of a Kustomization that is applied, or no such file",
+                "this file listed in the resources of an applied kustomization, or deleted",
                 cause=one.object.file,
                 habit="unlisted",
             )
@@ -44,7 +44,7 @@ def _may_include(unread: Unread) -> bool:
 
 
 def _of_another_cluster(repo: Repository, one: FluxKustomization) -> str:
-    """The folder of a cluster whose root is not in the repository; "" when it is of none."""
+    """Return the Kustomization's cluster folder if that cluster's root is not in the repository, else ""."""
     known = [PurePosixPath(each.root.path) for each in repo.clusters if each.root.path]
     file = PurePosixPath(one.object.file)
     for root in known:

@@ -1,4 +1,4 @@
-"""A layer uses only the layers below it."""
+"""A Terraform layer depends only on lower-numbered layers."""
 
 from __future__ import annotations
 
@@ -13,16 +13,16 @@ from clusterspec.repository.rules._layers import Layer, layers, no_layers
 from clusterspec.repository.rules._words import strings
 
 OF_SERVICES = {"authentik", "gitea", "grafana", "harbor", "keycloak", "matrix", "minio", "powerdns", "vault"}
-"""Providers whose API runs in the cluster, brought there by GitOps."""
+"""Terraform providers for services that GitOps deploys to the cluster."""
 OF_CLUSTER = {"flux", "helm", "kubectl", "kubernetes"}
-"""Providers whose API is the cluster's."""
+"""Terraform providers that use the Kubernetes API."""
 MAKES_CLUSTER = {"k0s", "k3d_cluster", "kind_cluster", "rke_cluster", "talos_machine_bootstrap"}
 MAKES_GITOPS = re.compile(r"^(flux_bootstrap_git|argocd_.*)$")
 _LAYER = re.compile(r"\.\./(\d\d)-[a-z0-9-]+")
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Providers of what comes later, and paths into later layers."""
+    """Report providers that need a later layer, and paths that point into a later layer."""
     found = layers(repo)
     gitops = min((each.number for each in found if _makes(each, gitops=True)), default=None)
     cluster = min((each.number for each in found if _makes(each, gitops=False)), default=None)
@@ -61,7 +61,7 @@ def _providers(layer: Layer, block: Block, gitops: int | None, cluster: int | No
                     required.at(name),
                     f"layer {layer.name}",
                     f"it requires the provider {name} ({what}), which layer {later:02} makes possible",
-                    f"no provider {name} in this layer; what needs it in a layer above {later:02}",
+                    f"provider {name} and its resources moved to a layer after {later:02}",
                 )
 
 

@@ -13,20 +13,19 @@ from clusterspec.repository.rules._words import rows, table
 from clusterspec.repository.values import Place, get
 
 UPSTREAMS = {"docker.io": ("registry-1.docker.io", "docker.io", "index.docker.io", "mirror.gcr.io")}
-"""Hosts of a registry that is called otherwise."""
+"""Upstream hosts of registries whose hostname differs from their name."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Mirrors of which nothing is left when one host is down.
+    """Report registry mirrors that depend on a single host.
 
-    Talos, like containerd, goes on to the registry itself unless ``skipFallback`` says otherwise; a list of
-    endpoints on one host, with that set, has no fallback.
+    Talos, like containerd, falls back to the upstream registry unless ``skipFallback`` is set.
     """
     for registry, mirror, place in mirrors(repo):
         endpoints = [str(get(each, "url", default=each)) for each in rows(mirror.get("endpoints"))]
         hosts = {urlsplit(each).hostname for each in endpoints}
         upstream = hosts & set(UPSTREAMS.get(registry, (registry,)))
-        if mirror.get("skipFallback") is True and not upstream and len(hosts) < 2:  # noqa: PLR2004 - one is none
+        if mirror.get("skipFallback") is True and not upstream and len(hosts) < 2:  # noqa: PLR2004 - no second host
             said = (
                 f"{registry} is mirrored by {', '.join(endpoints) or 'nothing'} only, and skipFallback is set"
             )

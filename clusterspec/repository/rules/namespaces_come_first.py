@@ -15,14 +15,14 @@ _OF_EVERY_CLUSTER = ("default", "kube-node-lease", "kube-public", "kube-system",
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Objects whose namespace is made only by Kustomizations that wait for the object's own."""
+    """Report objects whose namespace is created only by Kustomizations that wait for the object's Kustomization."""
     for cluster in repo.clusters:
         before, makers = _graph.before(cluster), _makers(repo, cluster)
         for one in cluster.objects:
             own, namespace = _graph.of_renderer(one.renderer), one.namespace
             if namespace not in makers or namespace in (*_OF_EVERY_CLUSTER, cluster.root.key[0]):
                 continue
-            # A cycle of dependencies is a finding of its own.
+            # Dependency cycles are reported by another rule.
             if own in before.get(own, ()) or repo.is_provided(f"Namespace {namespace}"):
                 continue
             if not all(_graph.waits_for(cluster, before, maker, own) for maker in makers[namespace]):
@@ -46,7 +46,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _makers(repo: Repository, cluster: Cluster) -> dict[str, set[_graph.Key]]:
-    """The Kustomizations that make each namespace, themselves or by a release."""
+    """Map each namespace to the Kustomizations that create it, directly or through a Helm release."""
     found: dict[str, set[_graph.Key]] = defaultdict(set)
     for one in cluster.kinds("Namespace"):
         found[one.name].add(_graph.of_renderer(one.renderer))

@@ -16,7 +16,7 @@ SATISFIES = "Proxmox CSI; for volumes that several pods share, an NFS export"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Releases and classes of a rejected storage; dependencies of charts and releases of helmfiles too."""
+    """Report releases, StorageClasses, chart dependencies and helmfile entries of a rejected storage system."""
     for release in repo.releases:
         if CHARTS.match(name := _charts.name_of(release)):
             yield Violation(
@@ -28,7 +28,7 @@ def check(repo: Repository) -> Iterator[Violation]:
             yield Violation(one.at("provisioner"), str(one), f"its provisioner is {provisioner}", SATISFIES)
     for document in repo.documents:
         if "crd" in document.file.rpartition("/")[2].lower():
-            continue  # A helmfile that only takes the kinds out of the charts.
+            continue  # A helmfile that only extracts CRDs from the charts.
         for key in ("dependencies", "releases"):
             for number, each in enumerate(maps(get(document.body, key))):
                 name = _charts.base(str(each.get("chart") or each.get("name") or ""))

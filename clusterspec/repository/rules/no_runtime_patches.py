@@ -8,11 +8,11 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _machines
 
-SATISFIES = "the same in the configuration that the machine is made with"
+SATISFIES = "the same settings in the initial machine configuration"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Patches that Terraform or a script applies to machines that run."""
+    """Report patches that Terraform or a script applies to running machines."""
     for block in repo.blocks:
         if block.kind == "resource" and block.labels[:1] == ("talos_machine_configuration_apply",):
             patches = block.body.get("config_patches")

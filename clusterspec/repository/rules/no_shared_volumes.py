@@ -12,11 +12,11 @@ from clusterspec.repository.rules._claims import Claim
 
 SHARING = re.compile(r"nfs|smb|cifs|cephfs|\.file\.|glusterfs", re.IGNORECASE)
 """Provisioners and drivers whose volumes may be shared."""
-SATISFIES = "ReadWriteOnce; or an NFS class, once there is one"
+SATISFIES = "ReadWriteOnce, or a StorageClass that supports sharing, such as NFS"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Claims for ReadWriteMany whose class cannot have it."""
+    """Report ReadWriteMany PVCs whose StorageClass does not support that access mode."""
     for claim in _claims.claims(repo):
         wanted = [each for each in claim.modes if each in {"ReadWriteMany", "RWX"}]
         if wanted and not _can_share(repo, claim):
@@ -26,7 +26,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _can_share(repo: Repository, claim: Claim) -> bool:
-    """Whether the claim is for a volume that was made for it, or for a class of a sharing file system."""
+    """Whether a PVC binds to a static PersistentVolume, or uses a shared filesystem StorageClass."""
     volumes = [each for each in repo.written if each.kind == "PersistentVolume"]
     for volume in volumes:
         bound = volume.get("spec", "claimRef", "name") == claim.name or volume.name == claim.volume
@@ -44,6 +44,6 @@ DECISION = Decision(
     optional=True,
     signs=r"ReadWriteMany|RWX",
     incident="rwx-not-available",
-    applies=lambda repo: "" if next(_claims.claims(repo), None) else "nothing here asks for a volume",
+    applies=lambda repo: "" if next(_claims.claims(repo), None) else "this repository has no PVCs",
     check=check,
 )

@@ -1,4 +1,4 @@
-"""NOTIFY is not configured."""
+"""PowerDNS does not send DNS NOTIFY messages."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from clusterspec.repository.values import Document, Place, get, line, walk
 
 LINE = re.compile(r"^\s*(also-notify|master|primary)\s*=\s*(\S+)", re.MULTILINE)
 ON = {"yes", "true", "on", "1"}
-SATISFIES = "no NOTIFY: zones of the kind Native, and the refresh interval of the SOA"
+SATISFIES = "Native zones that rely on the SOA refresh interval instead of NOTIFY"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Settings of PowerDNS and of its zones by which it would send NOTIFY."""
+    """Report PowerDNS settings and zones that enable NOTIFY."""
     for one in repo.objects:
         kind = str(one.get("spec", "kind", default=""))
         if (

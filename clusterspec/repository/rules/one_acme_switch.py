@@ -12,11 +12,11 @@ from clusterspec.repository.rules import _issuers
 from clusterspec.repository.values import Object
 
 CHOICE = re.compile(r"(?:^|/)(staging|production|prod)/?$")
-SATISFIES = "one place that chooses, for issuers and trust alike"
+SATISFIES = "a single setting that selects the ACME environment for both issuers and trust bundles"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Clusters whose certificates come from both environments, or that choose in more than one place."""
+    """Report clusters that mix staging and production certificates, or select the environment in several places."""
     for cluster in repo.clusters:
         yield from _mixed(repo, cluster)
         yield from _choices(cluster)
@@ -39,7 +39,7 @@ def _mixed(repo: Repository, cluster: Cluster) -> Iterator[Violation]:
 
 
 def _choices(cluster: Cluster) -> Iterator[Violation]:
-    """Kustomizations that choose an environment by their folder, and yield issuers or trust."""
+    """Report each additional Kustomization whose path selects an environment for issuers or trust bundles."""
     first: tuple[str, str] | None = None
     for one in cluster.kustomizations:
         found = CHOICE.search(one.path or "")
@@ -70,9 +70,9 @@ DECISION = Decision(
         or (
             ""
             if any(
-                _issuers.environment(one) for each in repo.clusters for one in _issuers.issuers(each).values()
+                _issuers.environment(issuer) for cluster in repo.clusters for issuer in _issuers.issuers(cluster).values()
             )
-            else "no ACME issuer reaches a cluster from here"
+            else "this repository deploys no ACME issuer"
         )
     ),
     check=check,

@@ -13,11 +13,11 @@ from clusterspec.repository.rules import _graph
 from clusterspec.repository.values import Object
 
 SHARED = {"IfNotPresent", "Ignore", "Merge"}
-"""What ``kustomize.toolkit.fluxcd.io/ssa`` may say so that Flux does not overrule another owner."""
+"""Values of ``kustomize.toolkit.fluxcd.io/ssa`` with which Flux does not overwrite another owner."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """The objects that more than one Kustomization of one cluster yields, once for each owner but the first."""
+    """Report objects that several Kustomizations of a cluster apply, once for each additional owner."""
     for cluster in repo.clusters:
         owners: dict[tuple[str, str, str, str], list[Object]] = defaultdict(list)
         for one in cluster.objects:
@@ -32,14 +32,14 @@ def check(repo: Repository) -> Iterator[Violation]:
                     other.at("metadata", "name"),
                     str(other),
                     f"Kustomization {other.renderer} owns it, and so does {first.renderer} ({first.at()})",
-                    "one Kustomization that has it, on which the other depends",
+                    "the object in one Kustomization only, with the other depending on it",
                     cause=_cause(cluster, first.renderer, other.renderer),
                     habit="owners",
                 )
 
 
 def _cause(cluster: Cluster, *renderers: str) -> str:
-    """The Kustomization that takes in the folder of the other one, and perhaps of further ones; else both."""
+    """Return the grouping key: the Kustomization whose folder contains the other's, or else both names."""
     paths = {"/".join(key): kustomization.path for key, kustomization in cluster.by_key.items()}
     outer, inner = sorted(renderers, key=lambda renderer: len(paths.get(renderer) or ""))
     above, below = paths.get(outer), paths.get(inner)

@@ -8,12 +8,12 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import Object, maps, walk
 
-SATISFIES = "a solver dns01"
+SATISFIES = "a dns01 solver"
 ISSUERS = {"ClusterIssuer", "Issuer"}
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Solvers of another kind, of issuers and in the values of charts; ACME issuers without any."""
+    """Report http01 solvers in issuers and Helm values, and ACME issuers without a solver."""
     for one in _issuers(repo):
         solvers = list(maps(one.get("spec", "acme", "solvers", default=[])))
         for number, solver in enumerate(solvers):

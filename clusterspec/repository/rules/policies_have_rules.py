@@ -20,11 +20,11 @@ _RULES = {
     ("kyverno.io", "ClusterPolicy"): _OF_KYVERNO,
     ("kyverno.io", "Policy"): _OF_KYVERNO,
 }
-"""The fields with a policy's rules, and what to write. An empty NetworkPolicy of Kubernetes denies all."""
+"""The rule fields and the suggested fix for each kind. NetworkPolicy is omitted: an empty one denies all."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Policies that the API server accepts, and that enforce nothing."""
+    """Report policies that the API server accepts but that enforce nothing."""
     for one in (*repo.objects, *repo.charted):
         if (known := _RULES.get((one.group, one.kind))) is None:
             continue

@@ -21,7 +21,7 @@ ADDRESSES = {
 }
 POOL = {"metallb.universe.tf/address-pool", "metallb.io/address-pool"}
 _RANGES, _AUTO_ASSIGN = "ranges", "auto-assign"
-"""The requirements of the rule."""
+"""The values of ``Violation.aspect`` for this rule."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -54,7 +54,7 @@ def _range(part: Part) -> Iterator[Violation]:
 def _overlaps(parts: list[Part]) -> Iterator[Violation]:
     ranges = [(each, each.ends) for each in parts if each.ends]
     for (one, (first, last)), (other, (begin, end)) in combinations(ranges, 2):
-        # A pool that two Kustomizations apply is a finding of one-owner.
+        # A pool that two Kustomizations apply is reported by the one-owner rule.
         is_same = one.pool is not other.pool and one.pool.key == other.pool.key
         if first <= end and begin <= last and not is_same:
             found = f"{other.said} overlaps {one.said} of {one.pool} ({one.place})"
@@ -62,7 +62,7 @@ def _overlaps(parts: list[Part]) -> Iterator[Violation]:
 
 
 def _reserved(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Violation]:
-    """Pools of one address that a Service requests by name, but any other Service may get."""
+    """Report single-address pools that one Service requests explicitly but that are auto-assigned to any Service."""
     if not any(each.kind == "IPAddressPool" for each in _pools.pools(cluster.objects)):
         return
     asked = {str(ip) for _, _, ip, _ in _requests(repo, cluster) if ip}

@@ -19,7 +19,7 @@ KEYS = {"advertiseRoutes", "advertise_routes", "TS_ROUTES"}
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """A route as it is written. ``network`` is None when it is none."""
+    """An advertised route. ``said`` is its text, and ``network`` is None if the text is not a valid network."""
 
     said: str
     place: Place
@@ -27,7 +27,7 @@ class Route:
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Routes that are no network, pools that no route covers, and a VIP outside of them."""
+    """Report invalid routes, and address pools and VIPs that no route covers."""
     advertised = list(dict.fromkeys(routes(repo)))
     for route in advertised:
         if route.network is None:

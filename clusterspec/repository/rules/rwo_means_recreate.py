@@ -23,10 +23,10 @@ Path = tuple[str, ...]
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """Where the makers of a chart document that the strategy of its Deployments is set.
+    """How a well-known chart configures its Deployment strategy, according to its README and values.
 
-    ``strategy`` is the path of the strategy; ``volume`` tells whether these values give a Deployment a volume of its
-    own; ``default`` is what the chart does without the setting. Paths are those of the chart's README and values.
+    ``strategy`` is the values path of the setting, and ``default`` its default. ``volume`` tests whether a release's
+    values give the Deployment a PVC.
     """
 
     strategy: Path
@@ -45,9 +45,9 @@ KNOWN: dict[str, Known] = {
     "matrix-synapse": Known(("synapse", "strategy", "type"), _enabled("persistence", default=True)),
 }
 GRAFANA_INSIDE = "kube-prometheus-stack"
-"""A chart that carries Grafana's: the same paths, below ``grafana``."""
+"""A chart that includes Grafana as a subchart, with the same values under ``grafana``."""
 COMMON = {"app-template"}
-"""Charts over bjw-s' common library: ``controllers.NAME.strategy``, Recreate if it does not say."""
+"""Charts based on the bjw-s common library, where ``controllers.NAME.strategy`` defaults to Recreate."""
 NO_DEPLOYMENT_WITH_VOLUME = {
     "authentik",
     "cert-manager",
@@ -83,22 +83,22 @@ NO_DEPLOYMENT_WITH_VOLUME = {
     "vault-operator",
     "volsync",
 }
-"""Charts whose Deployments have no claim of their own: they have none, or a StatefulSet has it."""
+"""Charts whose Deployments have no PVC: they are stateless, or use a StatefulSet."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Rendered Deployments, and releases of charts whose documented setting decides."""
+    """Report Deployments and Helm releases that combine rolling updates with a ReadWriteOnce volume."""
     claims = {(each.namespace, each.name): each for each in _claims.claims(repo)}
     for one in (*repo.objects, *repo.charted):
         if (one.group, one.kind) == ("apps", "Deployment"):
             yield from _deployment(repo, one, claims)
     for release in (release for release in repo.releases if not _is_vendored(repo, release)):
-        # Without the templates of a chart, its claim and its limits of an update are guesses.
+        # Without the chart's templates, its PVC and rolling update limits can only be inferred.
         yield from (replace(found, minor=True) for found in _release(release))
 
 
 def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
-    """Whether it is a dependency that lies in its chart, so that its Deployments were rendered with that one."""
+    """Whether a release is a vendored dependency, whose Deployments were rendered with the parent chart."""
     prefix = join(folder_of(release.object.file), f"charts/{release.chart}")
     names = (
         repo.files.names if release.object.kind == "Chart" and base_of(release.object.file) == CHART else ()
@@ -136,7 +136,7 @@ def _deployment(
 
 
 def _old_pod_ends(surge: object, unavailable: object, replicas: object) -> bool:
-    """Whether a rolling update ends the old pod without waiting for the new one."""
+    """Whether a rolling update terminates the old pod without waiting for the new one."""
     return str(surge) in ("0", "0%") or str(unavailable) in ("100%", str(replicas or 1))
 
 
@@ -156,7 +156,7 @@ def _release(release: HelmRelease) -> Iterator[Violation | Unsure]:
 
 
 def _volume(release: HelmRelease) -> tuple[str | int, ...]:
-    """Where its values give a volume to what may be a Deployment, unless they choose Recreate."""
+    """Return the values path that may give a Deployment a PVC, or () if there is none or Recreate is set."""
     every = list(walk(release.values))
     if any(value == "Recreate" for _, value in every):
         return ()
@@ -242,7 +242,7 @@ DECISION = Decision(
     warns=True,
     incident="rwo-rolling-deadlock",
     applies=lambda repo: (
-        "" if repo.releases or repo.kinds("Deployment") else "nothing here makes a Deployment"
+        "" if repo.releases or repo.kinds("Deployment") else "this repository has no Deployments or Helm releases"
     ),
     check=_parked.only_applied(check),
 )

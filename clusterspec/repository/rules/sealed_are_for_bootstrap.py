@@ -12,7 +12,7 @@ from clusterspec.repository.values import Object
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """What is sealed although Vault is there, and what is asked of Vault before it is there."""
+    """Report SealedSecrets that are applied after Vault, and ExternalSecrets that are applied before it."""
     persistent = _of_layer_00(repo)
     for cluster in repo.clusters:
         before = _graph.before(cluster)
@@ -26,7 +26,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _of_layer_00(repo: Repository) -> str:
-    """All that layer 00 says: the files that it seals are named there."""
+    """Return all text in Terraform layer 00, which names the files that the layer seals."""
     texts = [
         _layers.text_of(block) for each in _layers.layers(repo) if each.number == 0 for block in each.blocks
     ]
@@ -68,7 +68,7 @@ def _external(
                     use.place,
                     str(one),
                     f"{use.kind} {use.name} of Kustomization {'/'.join(provider)} waits for this Kustomization",
-                    "a SealedSecret: what comes before Vault cannot ask it",
+                    "a SealedSecret, because Vault is not yet available at this point",
                 )
 
 

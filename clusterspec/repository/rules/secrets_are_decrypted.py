@@ -19,7 +19,7 @@ _PLUGIN = re.compile(r"ConfigManagementPlugin|configManagementPlugins|argocd-cmp
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Encrypted objects of a Kustomization without decryption, or of an Application without a plugin."""
+    """Report encrypted objects in a Kustomization without decryption, or in an Application without a plugin."""
     for cluster in repo.clusters:
         for one in filter(_is_encrypted, cluster.objects):
             owner = cluster.by_key.get(_graph.of_renderer(one.renderer))
@@ -31,7 +31,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 yield Unsure(one.at(), str(one), f"whether the root {owner} decrypts it", str(owner))
                 continue
             found = f"it has no decryption, and applies {one}, which SOPS has encrypted"
-            wanted = "spec.decryption with the provider sops; that of a parent is not inherited"
+            wanted = "spec.decryption with the provider sops; it is not inherited from a parent Kustomization"
             yield Violation(owner.object.at("spec"), str(owner), found, wanted, cause=str(owner))
     for synced in repo.synced:
         source = synced.source
@@ -47,7 +47,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _bootstrap_decrypts(repo: Repository, cluster: Cluster) -> bool:
-    """A root that does not apply itself is patched where it is made: beside its file, or by Flux' operator."""
+    """Whether a patch next to the root's definition enables decryption, for a root that does not apply itself."""
     root = cluster.root.object
     if any(one.key == root.key for one in cluster.objects):
         return False
@@ -61,7 +61,7 @@ def _is_encrypted(one: Object) -> bool:
         return False
     if one.get("sops", "mac"):
         return True
-    # A generator has put an encrypted file into it. A program may decrypt a file, but not a variable.
+    # A secretGenerator may have embedded encrypted data. An application can decrypt a file, but not a variable.
     values = clusters.data(one).items() if one.kind == "Secret" else ()
     return any(
         key == "sops_mac"

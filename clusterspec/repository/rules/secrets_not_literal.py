@@ -34,7 +34,7 @@ NAMES = re.compile(
     r"(?:existing|vault|ref$|name$|path$|file$|policy|field|property|enabled|create|mount|class|audiences?|ttl|type)",
     re.IGNORECASE,
 )
-"""Keys that only speak of one."""
+"""Keys that refer to or describe a secret, rather than hold one."""
 ABOUT = {
     "secretKeys",
     "secretKeyRef",
@@ -45,18 +45,18 @@ ABOUT = {
     "keys",
     "secretRef",
 }
-"""Below these, texts are names of keys."""
+"""Fields whose nested strings are key names, not secret values."""
 OPEN = re.compile(
     r"(?:user(name)?|host(name)?|url|uri|endpoint|port|email|name|domain|region|bucket|database|db|"
     r"address|client.?id|project|repository|schema|server|type|(?<![a-z])ip)$",
     re.IGNORECASE,
 )
-"""Keys of a Secret that may be read by anybody."""
+"""Secret keys whose values are not confidential."""
 SATISFIES = "an ExternalSecret or a SealedSecret, and a reference to it"
 NOT_SECRET = re.compile(
     r"^(?:(?i:true|false|yes|off|none|null)|disabled|enabled|\d{1,6})?$|^[A-Z][A-Z0-9_]+$|^[./]|^-----BEGIN CERT"
 )
-"""Switches, names of variables, paths, and what is public."""
+"""Booleans, small numbers, variable names, paths and public certificates."""
 SWITCH = re.compile(r"true|false|yes|off", re.IGNORECASE)
 FILE = re.compile(r"\.(?:cfg|conf|config|env|ini|json|properties|sh|toml|xml|ya?ml)$")
 LINE = re.compile(
@@ -66,16 +66,16 @@ LINE = re.compile(
 )
 SHORT = 3
 _NO_LOGIN = re.compile(r"trustStorePassword=\S+|^(?:mailto|static):[^\s:@]+@")
-"""A store of public certificates has a password only because Java asks for one. A mail address has none."""
+"""Text that only resembles credentials: a Java trust store password, or an email address."""
 SAMPLE = re.compile(
     r"^<.*>$|^\[.*\]$|^(?:x+|\*+|\.+|__\w+__)$|example|placeholder|dummy|redacted|^your[-_ ]|^todo|^insert|^replace",
     re.IGNORECASE,
 )
-"""What tells a reader to put a secret here."""
+"""Placeholders that tell the reader to insert a secret."""
 USUAL = re.compile(
     r"change.?(?:me|it|this)|^(?:my|test|fake|sample|super|some)|password|secret|token|^admin$", re.IGNORECASE
 )
-"""The secrets of examples. In a manifest that may be applied, they are secrets like any other."""
+"""Typical example passwords. In a manifest that may be applied, they count as real secrets."""
 SIGNS = (
     kinds("Secret")
     + r"|secretGenerator|(?i:passw(?:or)?d|secret|token|api_?key)"
@@ -84,11 +84,11 @@ SIGNS = (
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Secrets, values of charts, variables of containers and arguments of providers that say a secret.
+    """Report plaintext secrets in Secrets, Helm values, container environments and Terraform.
 
-    Git keeps every file, so those count too that nothing applies, and what a patch replaces.
+    Git keeps every file, so unapplied files and values that a patch replaces count too.
     """
-    # What is written once is one finding, however often it is rendered.
+    # Report each secret once, however often it is rendered.
     violations = {
         (violation.place, violation.found): violation for violation in reversed(list(_everywhere(repo)))
     }
@@ -101,7 +101,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _by_file(violations: list[Violation]) -> Iterator[Violation]:
-    """The secrets of a file move into a Secret together, and with them those of each file that shares one."""
+    """Group violations by file, and merge files that share a secret, because they are fixed together."""
     groups: list[set[str]] = []
     for violation in (violation for violation in violations if not violation.minor):
         own = {violation.place.file, *violation.cause.split()}
@@ -129,7 +129,7 @@ def _of_objects(repo: Repository) -> Iterator[Violation]:
             written.add((one.kind, one.name, violation.found))
             secrets.update([one.at()] if one.kind == "Secret" and one.source else [])
             yield violation
-    # A variable, a generator, a template or a patch within a kustomization may bring further ones.
+    # Rendering may add more secrets through variables, generators, templates or inline patches.
     for one in repo.manifests:
         if one.kind != "Secret" or one.at() not in secrets:
             found = _of_object(repo, one, str(one), is_sample=False)
@@ -151,7 +151,7 @@ def _of_object(repo: Repository, one: Object, name: str, *, is_sample: bool) -> 
 
 
 def _generated(repo: Repository) -> Iterator[Object]:
-    """The Secrets that the literals of a kustomization stand for, if it was not rendered."""
+    """Yield the Secrets that the secretGenerator literals of unrendered kustomizations would create."""
     rendered = {one.generated_in for one in repo.manifests}
     for document in repo.documents:
         for each in maps(get(document.body, "secretGenerator")) if document.file not in rendered else ():
@@ -164,7 +164,7 @@ def _generated(repo: Repository) -> Iterator[Object]:
 def _of_charts(repo: Repository) -> Iterator[Violation]:
     releases = (*repo.releases, *repo.unused_releases)
     for release in releases:
-        # Without the values of a HelmRelease itself, which were read with the object.
+        # Skip a HelmRelease's inline values, which were checked with the object.
         layers = release.layers[:-1] if release.object.kind == "HelmRelease" else release.layers
         if release.object.kind != "Chart" or base_of(release.place.file) in KUSTOMIZATIONS:
             for layer in layers:
@@ -179,7 +179,7 @@ def _of_charts(repo: Repository) -> Iterator[Violation]:
 
 
 def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
-    """Whether a secret is one in Git: a chart may make it up, or take it from its values."""
+    """Whether a real secret is in the file, rather than a sample or a value that a chart template computes."""
     text = value.strip()
     if SAMPLE.search(text) or (is_sample and USUAL.search(text)):
         return False
@@ -198,7 +198,7 @@ def _in_secrets(release: HelmRelease) -> set[str]:
 
 
 def _of_templates(repo: Repository, releases: Iterable[HelmRelease]) -> Iterator[Violation]:
-    """Values that a chart of the repository puts into a Secret, whatever they are called."""
+    """Report Helm values that a local chart puts into a Secret, whatever their key is called."""
     for release in releases:
         said = _in_secrets(release)
         defaults = release.local.values if release.local else None
@@ -236,19 +236,19 @@ def _secret(repo: Repository, one: Object, name: str, says: Callable[[str], bool
 
 
 def _is_stand_in(repo: Repository, file: str, value: str) -> bool:
-    """Whether a value says that there is no secret, or is a usual sample in a file that is filled in first."""
+    """Whether a value is a filler, or a typical example in a file that is edited before use."""
     if _secret_samples.is_filler(value):
         return True
     if _parked.is_applied(repo, file):
         return False
     if _parked.is_left_over(repo, file) or _secret_samples.is_named_as_sample(file):
         return bool(USUAL.search(value))
-    # Who runs Helm by hand puts the secret in at that moment.
+    # A user who runs Helm manually supplies the real secret at that point.
     return "values" in base_of(file) and bool(_secret_samples.TO_CHANGE.fullmatch(value))
 
 
 def _literals(one: Object) -> Iterator[tuple[str, str, str]]:
-    """Field, key and value of what is secret in a Secret."""
+    """Yield the field, key and value of each confidential plaintext entry in a Secret."""
     for field in ("data", "stringData"):
         for key, value in table(one.get(field)).items():
             text = _decoded(value) if field == "data" else value
@@ -259,7 +259,7 @@ def _literals(one: Object) -> Iterator[tuple[str, str, str]]:
 
 
 def _is_secret(key: str, value: str) -> bool:
-    """Whether a value of a Secret is written out. A file in it counts when a line of it says a secret."""
+    """Whether a Secret entry is a plaintext secret. An embedded file counts if any line sets a secret."""
     if (
         not SECRET.search(key)
         and not key.endswith("dockerconfigjson")
@@ -270,7 +270,7 @@ def _is_secret(key: str, value: str) -> bool:
 
 
 def _decoded(value: Any) -> Any:
-    """The text of a value of ``data``; what is no base64 stays as it is."""
+    """Decode a base64 value, or return it unchanged if it is not base64."""
     try:
         return base64.b64decode(str(value), validate=True).decode()
     except ValueError:
@@ -296,11 +296,11 @@ def _values(
     says: Callable[[str], bool],
     merged: Any = None,
 ) -> Iterator[Violation]:
-    """merged: all values of the release, of which these are one layer."""
+    """Report plaintext secrets in one layer of values. ``merged`` holds all values of the release."""
     proven = repo.once("in Secrets of charts", lambda: set[str]().union(*map(_in_secrets, repo.releases)))
     for path, value in walk(values):
         if isinstance(get(value, "name"), str) and path and isinstance(path[-1], int):
-            # A variable of a container.
+            # A container environment variable.
             setting, secret = value["name"], value.get("value")
             is_secret = _says_secret((setting,), secret)
         else:
@@ -322,7 +322,7 @@ def _values(
 
 
 def _cause(secret: str) -> str:
-    """A password at a server and at its client is one cause. The key is random, so this tells nothing of it."""
+    """Return a key that groups uses of the same password. The HMAC key is random, so nothing is revealed."""
     password = next(iter(captured(IN_URL, secret)), secret)
     return hmac.new(_KEY_OF_THIS_RUN, password.encode(errors="replace"), "sha256").hexdigest()
 
@@ -348,7 +348,7 @@ def _looks_like_name(key: str, value: str) -> bool:
         return True
     if key.endswith("Key") and re.fullmatch(r"(?:[a-z]+_)+(?:key|password|secret|token)", text):
         return True
-    # "secret: my-app-tls", "token: app-token": names of objects are lower case with dashes, and no password "key".
+    # Lower-case words with dashes ("secret: my-app-tls") are object names, unless the key says "pass".
     words = re.fullmatch(r"[a-z0-9]+(?:-[a-z0-9]+)+", text) is not None
     return (words and not re.search(r"pass", key, re.IGNORECASE)) or text.lower() == key.lower()
 

@@ -16,11 +16,11 @@ from clusterspec.repository.values import Expression, Object, Place
 
 CREDENTIAL = re.compile(r"client[_-]?secret|oidc|oauth", re.IGNORECASE)
 PROVIDERS = re.compile(r"^(authentik_provider_oauth2|keycloak_openid_client|zitadel_application_oidc)$")
-SATISFIES = "one path of Vault that Terraform writes, and from which both ends read"
+SATISFIES = "one Vault path that Terraform writes and that both the client and the provider read"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Credentials that a generator makes for one end only, or that two places make."""
+    """Report SSO credentials that are generated for one side only, or that have two sources."""
     for one in _secrets.external(repo):
         if _is_credential(one):
             for use in _secrets.generators(one):
@@ -41,7 +41,7 @@ def _is_credential(one: Object) -> bool:
 
 
 def _two_paths(repo: Repository) -> Iterator[Violation]:
-    """Client secrets that one target gets from two paths of the store."""
+    """Report Secrets whose client credentials come from two different paths in the store."""
     sources: dict[tuple[str, str], list[tuple[str, Place, Object]]] = defaultdict(list)
     for one in _secrets.external(repo):
         target = str(one.get("spec", "target", "name", default=one.name))
@@ -90,7 +90,7 @@ def _applies(repo: Repository) -> str:
     ):
         return ""
     found = any(_is_credential(one) for one in _secrets.external(repo))
-    return "" if found else "no credentials of a single sign-on client are managed here"
+    return "" if found else "this repository manages no SSO client credentials"
 
 
 DECISION = Decision(

@@ -26,17 +26,17 @@ DEFAULTS = {
     "rook-ceph-cluster": "ceph-block ceph-bucket ceph-filesystem",
     "nfs-subdir-external-provisioner": "nfs-client",
 }
-"""What the classes are called that a chart makes when its values do not say."""
+"""The default names of the StorageClasses that each chart creates."""
 OF_THE_CLUSTER = re.compile(
     r"default|gp2|hostpath|local-path|managed(-.+)?|microk8s-hostpath|(standard|premium)(-rwo)?"
 )
-"""Classes that a distribution or a cloud brings."""
+"""StorageClasses that distributions and cloud providers preinstall."""
 MAKERS = ("csi", "ceph", "provisioner", "openebs", "longhorn", "piraeus", "linstor", "topolvm", "storage")
-"""Parts of the names of charts that may make classes in a way that is not known here."""
+"""Substrings that identify storage charts, which may create StorageClasses with unknown names."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Claims for a class that nothing defines."""
+    """Report PVCs that request an undefined StorageClass."""
     known = set(_defined(repo))
     makers = sorted({each.chart for each in repo.releases if any(part in each.chart for part in MAKERS)})
     for claim in _claims.claims(repo):
@@ -64,7 +64,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 yield Unsure(claim.class_place, claim.owner, why, name, outside=True)
             else:
                 found = f"the claim {claim.name} asks for the class {name}, and there is {there}"
-                wanted = "the name of a class that is defined, or none"
+                wanted = "the name of a defined StorageClass, or no name to use the default"
                 violation = Violation(claim.class_place, claim.owner, found, wanted, cause=name)
                 yield _unseen.unless_source_unread(repo, violation, "StorageClass", name)
 
@@ -90,7 +90,7 @@ def _in_values(release: HelmRelease) -> Iterator[str]:
 
 
 def _unread_driver(repo: Repository, name: str, known: set[str]) -> str:
-    """A driver whose classes the files do not tell; "" if there is none, or if the name is a slip or was taken away."""
+    """Return a driver that may create the class, or "" if there is none or the name is a typo or was removed."""
     if difflib.get_close_matches(name, known, cutoff=_SIMILARITY) or (
         repo.earlier and name in _defined(repo.earlier)
     ):
@@ -98,7 +98,7 @@ def _unread_driver(repo: Repository, name: str, known: set[str]) -> str:
     for release in repo.releases:
         chart = _charts.name_of(release)
         if release.rendered is None and any(part in chart for part in MAKERS):
-            # A chart with several engines has a class for each, which is called like the chart.
+            # A chart with several storage engines creates a class for each, prefixed with the chart name.
             is_named_after_it = name.startswith(f"{chart}-") and chart != "longhorn"
             is_defined_there = any(
                 value == name and not str(path[-1]).lower().startswith("storageclass")
@@ -120,13 +120,13 @@ def _has_class(repo: Repository, chart: str) -> bool:
 
 
 def _is_relied_on(repo: Repository, name: str) -> bool:
-    """A name that many files ask for is no typo, unless the change has taken its class away."""
+    """Whether so many files use a class that it is not a typo, and the change did not remove it."""
     files = {claim.class_place.file for claim in _claims.claims(repo) if claim.class_name == name}
     return len(files) >= _MANY_FILES and not (repo.earlier and name in _defined(repo.earlier))
 
 
 def _is_static(repo: Repository, name: str) -> bool:
-    """Whether volumes are made for this class by hand."""
+    """Whether the class has statically provisioned PersistentVolumes."""
     return any(
         each.kind == "PersistentVolume" and each.get("spec", "storageClassName") == name
         for each in (*repo.written, *repo.manifests)
@@ -135,11 +135,11 @@ def _is_static(repo: Repository, name: str) -> bool:
 
 def _applies(repo: Repository) -> str:
     if not any(each.class_name not in {None, *NONE} for each in _claims.claims(repo)):
-        return "nothing here asks for a storage class by name"
+        return "no PVC in this repository names a StorageClass"
     if not set(_defined(repo)) and not any(
         any(part in each.chart for part in MAKERS) for each in repo.releases
     ):
-        return "no storage class is defined here: they come with the cluster"
+        return "this repository defines no StorageClass, so the cluster must provide them"
     return ""
 
 

@@ -11,7 +11,7 @@ from clusterspec.repository.rules._secrets import SourceReference
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """References to stores and generators that no manifest defines."""
+    """Report references to SecretStores and generators that no manifest defines."""
     known = {(item.kind, item.namespace, item.name) for item in (*repo.manifests, *repo.written)}
     cluster_scoped = {
         (kind, name) for kind, namespace, name in known if not namespace or kind.startswith("Cluster")
@@ -34,7 +34,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 def _is_defined(
     reference: SourceReference, known: set[tuple[str, str, str]], cluster_scoped: set[tuple[str, str]]
 ) -> bool:
-    # What is written without a namespace gets one by Flux or Kustomize.
+    # Flux or Kustomize sets the namespace of a manifest that has none.
     if not reference.owner.namespace:
         return any((kind, name) == (reference.kind, reference.name) for kind, _, name in known)
     return (reference.kind, reference.owner.namespace, reference.name) in known or (
@@ -67,7 +67,7 @@ def _missing(repo: Repository, reference: SourceReference) -> Iterator[Violation
         reference.place,
         str(reference.owner),
         f"it refers to {reference.kind} {reference.name}, which nothing defines{hint}",
-        f"a {reference.kind} of that name, or the name and kind of one that is there",
+        f"a {reference.kind} of that name, or the name and kind of an existing one",
         cause=f"{reference.kind} {reference.name}",
     )
     yield _unseen.unless_source_unread(repo, violation, reference.kind, reference.name)

@@ -10,8 +10,8 @@ from clusterspec.repository.rules import _applied, _delivered, _paths
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Folders, objects, keys, ports and listeners that something names, and that nothing defines or may make."""
-    # The rules of a cluster import its client, which takes most of a second.
+    """Report references to folders, objects, keys, ports and listeners that nothing defines or could create."""
+    # The cluster rules import the Kubernetes client, which takes almost a second.
     from clusterspec.repository.rules._unresolved import Unresolved  # noqa: PLC0415
 
     yield from _paths.wrong(repo)
@@ -24,7 +24,7 @@ DECISION = Decision(
     slug="targets-exist",
     signs=r"Refs?\b|(?:secret|claim|Class|Account)Name|backend|configMap|valuesFrom",
     incident="reference-to-nothing",
-    applies=lambda repo: "" if repo.objects or repo.releases else "no object reaches a cluster from here",
+    applies=lambda repo: "" if repo.objects or repo.releases else "this repository deploys no objects",
     only_where_read=True,
     check=check,
 )

@@ -13,11 +13,11 @@ from clusterspec.repository.rules import _graph
 from clusterspec.repository.values import get
 
 HELM = 300.0
-"""Seconds that a HelmRelease is given when it does not say."""
+"""The default timeout of a HelmRelease, in seconds."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """The Kustomizations that give up before a release, or a Kustomization, that they wait for."""
+    """Report Kustomizations that time out before a HelmRelease or Kustomization that they wait for."""
     for cluster in repo.clusters:
         releases = {(str(each.object.key), each.object.renderer): each for each in repo.releases_in(cluster)}
         for one in cluster.kustomizations:
@@ -34,7 +34,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _cause(one: FluxKustomization, own: float, patience: float) -> str:
-    """Its own timeout; or that which a patch or the default gives to many. Equal timeouts are one habit."""
+    """Return the grouping key. Equal timeouts form one group, as do timeouts from one patch or default."""
     if own == patience:
         return "equal"
     written = one.object.source and get(one.object.source.body, "spec", "timeout")
@@ -44,7 +44,7 @@ def _cause(one: FluxKustomization, own: float, patience: float) -> str:
 def _awaited(
     cluster: Cluster, one: FluxKustomization, releases: dict[tuple[str, str], HelmRelease]
 ) -> Iterator[tuple[str, float | None]]:
-    """What a Kustomization waits for, with the seconds that each is given."""
+    """Yield the name and the timeout in seconds of each object that a Kustomization waits for."""
     checks = () if one.wait else one.health_checks
     checked = {(each.kind, each.namespace, each.name) for each in checks}
     renderer = "/".join(one.key)
@@ -59,7 +59,7 @@ def _awaited(
 
 
 def _patience(one: FluxKustomization) -> float | None:
-    """Seconds; Flux takes the interval when there is no timeout. None when it is not literal."""
+    """Return the timeout in seconds, which defaults to the interval, or None if it is not a literal."""
     if one.object.get("spec", "timeout") is not None:
         return one.timeout
     return one.interval

@@ -18,9 +18,9 @@ KEYS = re.compile(
     r"insecure[_-]?skip[_-]?(?:tls[_-]?)?verify|(?:tls|ssl)[_-]?skip[_-]?verify|disable[_-]?(?:tls|ssl)[_-]?verif\w*)$",
     re.IGNORECASE,
 )
-"""Settings that switch the check off."""
+"""Settings that disable TLS verification when true."""
 ON = re.compile(r"^(?:(?:ssl|tls)[_-]?verify|verify[_-]?(?:ssl|tls|certs?))$", re.IGNORECASE)
-"""Settings that switch it on."""
+"""Settings that disable TLS verification when false."""
 VARIABLE = re.compile(
     r"(?:VAULT_SKIP_VERIFY|NODE_TLS_REJECT_UNAUTHORIZED|GIT_SSL_NO_VERIFY|(?:\w+_)?(?:SKIP_TLS_VERIFY|TLS_SKIP_VERIFY|"
     r"INSECURE_SKIP_VERIFY|SKIP_SSL_VERIFY))"
@@ -31,12 +31,12 @@ FLAGS = re.compile(
 )
 CURL = re.compile(r"\bcurl\b[^|;&\n]{0,1000}?\s(?:-[a-zA-Z]*k[a-zA-Z]*|--insecure)(?=\s|$)")
 _SPEAK = ("CustomResourceDefinition", "GrafanaDashboard")
-SATISFIES = "the check, with the CA that signed the certificate given to the client"
-_KUBELETS = "first serverTLSBootstrap on each kubelet, with an approver for its requests; then no such flag"
+SATISFIES = "TLS verification enabled, with the issuing CA trusted by the client"
+_KUBELETS = "serverTLSBootstrap on each kubelet and a CSR approver, after which this flag can be removed"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Every setting, variable, flag and command that skips the check."""
+    """Report every setting, variable, flag and command that skips TLS verification."""
     applied = {one.file for one in repo.objects}
     yield from _of_charts(repo)
     for document in repo.documents:
@@ -58,7 +58,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 def _of_charts(repo: Repository) -> Iterator[Violation]:
     for one in (one for one in repo.manifests if one.template):
         for path, value in walk(one.body) if one.kind not in _SPEAK else ():
-            # What comes from the chart's values is found in their file.
+            # A setting that comes from the chart's values is reported in the values file.
             if (said := _skips(path, value)) and said.partition("=")[0] in one.template:
                 yield Violation(one.at(*path), str(one), said, SATISFIES)
 
@@ -68,7 +68,7 @@ def _counts(file: str, applied: set[str]) -> bool:
 
 
 def _flag(found: re.Match[str] | None) -> str:
-    """The flag alone: the rest of a command may have a password."""
+    """Return only the program and flag, because the rest of a command may contain a password."""
     words = found[0].split() if found else []
     return " ".join(dict.fromkeys(words[:1] + words[-1:]))
 
@@ -77,21 +77,21 @@ def _commands(script: Script) -> Iterator[Violation]:
     for command in script.commands:
         # A word with a space in it is a script of its own, whose commands are in the list too.
         text = " ".join(each for each in command.words if " " not in each)
-        # Talos has no certificate yet when its machine is not configured yet.
+        # An unconfigured Talos machine has no trusted certificate yet.
         if command.name != "talosctl" and (found := FLAGS.search(text) or CURL.search(text)):
             yield Violation(command.place, f"{command.name} in {script.place.file}", _flag(found), SATISFIES)
 
 
 def _is_definition(document: Document) -> bool:
-    """Definitions of kinds, and dashboards, speak of such settings without making them."""
+    """Whether a document is a CRD or dashboard, which mentions such settings without applying them."""
     return get(document.body, "kind") in _SPEAK
 
 
 def _skips(path: tuple[str | int, ...], value: Any) -> str:
-    """What is said that skips the check; "" if nothing is."""
+    """Return the setting that skips TLS verification, or "" if there is none."""
     key = str(path[-1]) if path else ""
     if isinstance(value, str) and len(value) > len("false") and "curl" not in value and "--" not in value:
-        return ""  # As nearly all values are.
+        return ""  # Fast path for most values.
     truth = value is True or (isinstance(value, str) and value.lower() == "true")
     false = value is False or (isinstance(value, str) and value.lower() == "false")
     if (KEYS.match(key) and truth) or (ON.match(key) and false):

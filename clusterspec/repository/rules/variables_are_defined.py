@@ -20,7 +20,7 @@ _NAMES_AND_HOSTS = frozenset({"commonName", "dnsNames", "host", "hostname", "hos
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """Variables that become empty, and those that stay as they are for lack of postBuild."""
+    """Report undefined variables, which become empty, and variables left unexpanded because postBuild is missing."""
     for cluster in repo.clusters:
         for unset in cluster.unset:
             if not any(repo.is_provided(str(source)) for source in unset.unread_sources):
@@ -48,7 +48,7 @@ def _emptied(cluster: Cluster, unset: Unset) -> Iterator[Violation | Unsure]:
         used = re.compile(rf"^(?![ \t]*#).*(?<!\$)\$\{{#?{name}\b", re.MULTILINE)
         path = next((path for path, text in strings(one.body) if used.search(text)), None)
         if path is None:
-            continue  # It stands in a comment of an embedded file.
+            continue  # The variable is only in a comment of an embedded file.
         if unread:
             yield Unsure(one.at(*path), str(one), f"whether {unread[0]} has the variable {name}", unread[0])
             continue
@@ -58,7 +58,7 @@ def _emptied(cluster: Cluster, unset: Unset) -> Iterator[Violation | Unsure]:
             str(one),
             f"Flux replaces ${{{name}}} by nothing: Kustomization {one.renderer} does not define it"
             + (f", and there is {alike[0]}" if alike else ""),
-            f"the name of a variable of postBuild, or $${{{name}}} if a program is to read it",
+            f"a variable that postBuild defines, or $${{{name}}} if the application expands it",
             cause=name if alike or name in cluster.variables else one.file,
         )
 
@@ -74,7 +74,7 @@ def _kept(cluster: Cluster, one: Object) -> Iterator[Violation]:
                     ("Ingress", "Route", "Certificate", "Gateway")
                 ):
                     found = f"${{{name}}} stays as it is: Kustomization {one.renderer} has no postBuild"
-                    wanted = "postBuild with this variable; that of a parent is not inherited"
+                    wanted = "postBuild with this variable; it is not inherited from a parent Kustomization"
                     yield Violation(one.at(*path), str(one), found, wanted, cause=one.renderer)
 
 

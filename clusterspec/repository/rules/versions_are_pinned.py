@@ -19,7 +19,7 @@ from clusterspec.repository.values import Object, Place, get, walk
 
 EXACT = re.compile(r"[v=]?\d+(\.\d+){1,3}([-+][0-9A-Za-z.+-]+)?")
 FLOATING = {"dev", "develop", "edge", "latest", "main", "master", "nightly", "rolling", "stable", "unstable"}
-"""Tags that their makers move."""
+"""Mutable tags, which publishers move to newer builds."""
 _MOVES = re.compile(r"(?:latest|nightly)[-_][a-z]+|[a-z]+[-_](?:latest|nightly)")
 _OF_MODULES = re.compile(r"(?:^|[/._-])modules?(?:/|$)")
 _IMAGE_NAME = re.compile(r"[a-z0-9](?:[a-z0-9._-]*[a-z0-9])?")
@@ -33,11 +33,11 @@ SIGNS = (
 )
 WANTED = "an exact tag or a digest"
 _IMAGES, _CHARTS, _BRANCHES = "images", "charts", "branches"
-"""The habits."""
+"""The values of ``Violation.habit`` for this rule."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """What a rebuild might find changed."""
+    """Report charts, images, sources and providers whose version could differ in a rebuild."""
     for found in _floating(repo):
         is_parked = _parked.is_parked(repo, found.place.file)
         yield replace(found, minor=True) if is_parked else found
@@ -60,14 +60,14 @@ def _floating(repo: Repository) -> Iterator[Violation | Unsure]:
             and not PLACEHOLDER.search(revision)
             and not re.search(r"^v?\d+$", revision)
         ):
-            found = f"the revision {revision} of {address(source.text('repoURL'))}"
+            message = f"the revision {revision} of {address(source.text('repoURL'))}"
             yield Violation(
                 source.at("targetRevision"),
                 str(source.object),
-                found,
+                message,
                 "a tag or a commit",
-                cause=found,
-                # A source without a path only has values, which are the owner's.
+                cause=message,
+                # A source without a path only provides the owner's own values files.
                 minor=_is_of_the_owner(repo, source.text("repoURL")) or "path" not in source.body,
                 habit=_BRANCHES,
             )
@@ -96,13 +96,13 @@ def _chart(release: HelmRelease) -> Iterator[Violation | Unsure]:
 
 
 def _is_run_by_hand(repo: Repository, one: Object) -> bool:
-    """Whether it is a test of a chart, or a pod or job for one occasion. No rebuild depends on these."""
+    """Whether an object is a Helm test, or a one-off Pod or Job. A rebuild does not depend on these."""
     is_test = "test" in str(one.get("metadata", "annotations", "helm.sh/hook"))
     return is_test or (one.kind in ("Job", "Pod") and _parked.is_left_over(repo, one.file))
 
 
 def _is_of_the_owner(repo: Repository, url: str) -> bool:
-    """Another repository of the same account changes only by its owner's commits, as this one does."""
+    """Whether a URL belongs to the same account as this repository, so only the owner's commits change it."""
     accounts = {folder_of(own).partition("/")[2] for own in repo.addresses} - {""}
     return folder_of(address(url)).partition("/")[2] in accounts
 
@@ -112,7 +112,7 @@ def _floats(tag: str) -> bool:
 
 
 def _values(release: HelmRelease) -> Iterator[Violation | Unsure]:
-    """Images that a release's own values name by a tag that floats."""
+    """Report images with a floating tag in a release's values."""
     for path, value in walk(release.values):
         if not path or path[-1] not in ("image", "imageTag", "tag") or not isinstance(value, str):
             continue
@@ -132,7 +132,7 @@ def _source(repo: Repository, one: Object) -> Iterator[Violation]:
     if one.kind not in ("GitRepository", "OCIRepository") or one.group != "source.toolkit.fluxcd.io":
         return
     url, ref = str(one.get("spec", "url", default="")), one.get("spec", "ref", default={})
-    # Flux follows the repository itself by its branch. Without an address it is a patch.
+    # Flux tracks this repository by branch on purpose. A source without a URL is a patch.
     if not url or address(url) in repo.addresses or ref.get("digest") or ref.get("commit"):
         return
     semver, place = str(ref.get("semver") or ""), one.at("spec", "ref")
@@ -163,10 +163,10 @@ def _source(repo: Repository, one: Object) -> Iterator[Violation]:
 def _image(image: str, place: Place, of: str) -> Iterator[Violation | Unsure]:
     last = image.rpartition("/")[2]
     name, _, tag = last.partition(":")
-    if not image or "@" in image or image == "auto":  # Istio puts its own in for "auto".
+    if not image or "@" in image or image == "auto":  # Istio injects its own image for "auto".
         return
     if not PLACEHOLDER.search(image) and not _IMAGE_NAME.fullmatch(name):
-        return  # It is a mark for a script, or the default of a chart.
+        return  # A placeholder for a script, or a chart default.
     if "${" in tag and not last.startswith("$"):
         yield Unsure(place, of, f"which tag the image {image} will have")
     elif not PLACEHOLDER.search(tag or last) and (not tag or _floats(tag)):
@@ -206,9 +206,9 @@ def _bases(repo: Repository) -> Iterator[Violation]:
 
 
 def _providers(repo: Repository) -> Iterator[Violation]:
-    """Providers that a root module takes in whatever version, with no lock beside it."""
+    """Report providers in a Terraform root module that have neither a version nor a lock file."""
     locked = {str(PurePosixPath(each).parent) for each in repo.files.ending(".terraform.lock.hcl")}
-    # A module that another one calls gets that one's versions.
+    # A child module inherits the provider versions of its caller.
     locked |= {
         join(folder_of(block.file), source) or "."
         for block in repo.blocks

@@ -10,7 +10,7 @@ from clusterspec.repository.rules import _graph
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """The Kustomizations whose health checks Flux ignores, because they wait for everything."""
+    """Report Kustomizations whose healthChecks Flux ignores because ``wait: true`` is set."""
     for cluster in repo.clusters:
         for one in cluster.kustomizations:
             if one.wait and one.health_checks:

@@ -17,7 +17,7 @@ SATISFIES = "dhcp: false on the interface that has an address"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Interfaces with an address of their own and DHCP; configurations for workers that do not switch DHCP off."""
+    """Report interfaces and Terraform modules that set a static address but leave DHCP enabled."""
     for at, path, value in _machines.values(repo):
         interfaces = path[-1:] in {("interfaces",), ("networkInterfaces",)}
         for number, interface in enumerate(maps(value) if interfaces else ()):
@@ -30,7 +30,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _terraform(repo: Repository) -> Iterator[Violation]:
-    """Folders whose image carries the address: the configuration in the same folder must switch DHCP off."""
+    """Report modules that put a static address in the machine image without disabling DHCP."""
     for folder, texts in _folders(repo).items():
         whole = "\n".join(text for _, text in texts)
         if "addresses" not in whole or "talos_machine_configuration" not in whole or not STATIC.search(whole):
@@ -48,7 +48,7 @@ def _terraform(repo: Repository) -> Iterator[Violation]:
 
 
 def _folders(repo: Repository) -> dict[str, list[tuple[Place, str]]]:
-    """The texts and keys of each folder of Terraform that configures machines by their image."""
+    """Return the labels, strings and attributes of each Terraform block, grouped by folder."""
     found: dict[str, list[tuple[Place, str]]] = {}
     for block in repo.blocks:
         lines = [f"{'.'.join(map(str, block.labels))}", _layers.text_of(block), _keys(block.body)]
@@ -58,7 +58,7 @@ def _folders(repo: Repository) -> dict[str, list[tuple[Place, str]]]:
 
 
 def _keys(body: object) -> str:
-    """A body as text: "dhcp = False" as Terraform would write it."""
+    """Format a block's attributes as ``key = value`` lines, as in Terraform."""
     return "\n".join(
         f"{path[-1]} = {'' if isinstance(value, dict | list) else str(value).lower()}"
         for path, value in walk(body)
