@@ -43,14 +43,14 @@ class Settings:
 
     def is_on(self, rule: Decision) -> bool:
         """Whether a rule is checked."""
-        wanted = not rule.optional or rule.slug in self.enable or ALL in self.enable
-        return wanted and rule.slug not in self.disable
+        is_enabled = not rule.optional or rule.slug in self.enable or ALL in self.enable
+        return is_enabled and rule.slug not in self.disable
 
     def applied(self, rules: Iterable[Decision]) -> tuple[Decision, ...]:
         """Return the rules with these settings applied. Disabled rules remain, but are always skipped."""
-        return tuple(map(self._applied, rules))
+        return tuple(map(self._configure_rule, rules))
 
-    def _applied(self, rule: Decision) -> Decision:
+    def _configure_rule(self, rule: Decision) -> Decision:
         if not self.is_on(rule):
             return replace(rule, reads=(), applies=switched_off)
         by_default = {rule.slug, ALL}.isdisjoint(self.enable)
@@ -60,23 +60,25 @@ class Settings:
 def load(path: Path, rules: Collection[str]) -> Settings:
     """Read the settings. Raises ``stored.BadFile``."""
     document = stored.toml(path, NAME, FORMAT)[0]
-    wrong = [
+    errors = [
         f"the key {key!r} is not known; valid keys are {', '.join(_LISTS)}{stored.meant(key, _LISTS)}"
         for key in document
         if key not in _LISTS
     ]
     for key in _LISTS:
-        listed = document.get(key, [])
-        if not isinstance(listed, list) or not all(isinstance(each, str) for each in listed):
-            wrong.append(f"{key!r} is not a list of strings")
+        entries = document.get(key, [])
+        if not isinstance(entries, list) or not all(isinstance(entry, str) for entry in entries):
+            errors.append(f"{key!r} is not a list of strings")
         elif key == "provided":
-            wrong += (
-                f'{each!r} in provided must have the form "Secret shop/login"' for each in listed if " " not in each
+            errors += (
+                f'{entry!r} in provided must have the form "Secret shop/login"'
+                for entry in entries
+                if " " not in entry
             )
         elif key != "exclude":
-            wrong += unknown([each for each in listed if (key, each) != ("enable", ALL)], rules)
-    if wrong:
-        raise stored.BadFile("\n".join(f"{NAME}: {each}" for each in wrong))
+            errors += unknown([entry for entry in entries if (key, entry) != ("enable", ALL)], rules)
+    if errors:
+        raise stored.BadFile("\n".join(f"{NAME}: {error}" for error in errors))
     return Settings(**{key: tuple(value) for key, value in document.items()})
 
 
@@ -84,5 +86,5 @@ def unknown(names: Iterable[str], rules: Collection[str]) -> Iterator[str]:
     """Yield an error message for each unknown rule name."""
     for name in names:
         if name not in rules:
-            like = difflib.get_close_matches(name, rules, n=1)
-            yield f"there is no rule {name!r}" + (f"; did you mean {like[0]}?" if like else "")
+            similar = difflib.get_close_matches(name, rules, n=1)
+            yield f"there is no rule {name!r}" + (f"; did you mean {similar[0]}?" if similar else "")

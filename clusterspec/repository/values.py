@@ -87,7 +87,7 @@ class Expression(str):
 _NOTHING = object()
 
 
-def _step(value: Any, step: str | int) -> Any:
+def _get_child(value: Any, step: str | int) -> Any:
     """The value at a key or index; ``_NOTHING`` if there is none."""
     if isinstance(step, int) and isinstance(value, list):
         return value[step] if -len(value) <= step < len(value) else _NOTHING
@@ -102,7 +102,7 @@ def get(value: Any, *path: str | int, default: Any = None) -> Any:
     If the default is a mapping or a list, it is also returned for a value of another type.
     """
     for step in path:
-        inner = _step(value, step)
+        inner = _get_child(value, step)
         if inner is _NOTHING:
             return default
         value = inner
@@ -115,19 +115,21 @@ def get(value: Any, *path: str | int, default: Any = None) -> Any:
 
 def line(value: Any, *path: str | int) -> int:
     """The line of the value at a path, or of its nearest existing parent."""
-    found = getattr(value, "line", 1)
+    number = getattr(value, "line", 1)
     for step in path:
-        inner = _step(value, step)
+        inner = _get_child(value, step)
         if inner is _NOTHING or not isinstance(value, Map | Seq):
             break
         lines: Any = value.lines
-        found, value = lines.get(step, found) if isinstance(value, Map) else lines[step], inner
-    return found
+        number, value = lines.get(step, number) if isinstance(value, Map) else lines[step], inner
+    return number
 
 
 def maps(value: Any) -> Iterator[dict[str, Any]]:
     """Yield the items of a list that are mappings. Yield nothing for any other type."""
-    return (each for each in value if isinstance(each, dict)) if isinstance(value, list) else iter(())
+    return (
+        (element for element in value if isinstance(element, dict)) if isinstance(value, list) else iter(())
+    )
 
 
 def walk(value: Any, path: tuple[str | int, ...] = ()) -> Iterator[tuple[tuple[str | int, ...], Any]]:
@@ -135,12 +137,12 @@ def walk(value: Any, path: tuple[str | int, ...] = ()) -> Iterator[tuple[tuple[s
     # A stack is faster than nested generators, and rules walk through everything.
     stack: list[tuple[tuple[str | int, ...], Any]] = [(path, value)]
     while stack:
-        here, inner = found = stack.pop()
-        yield found
+        current_path, inner = entry = stack.pop()
+        yield entry
         if isinstance(inner, dict):
-            stack += [((*here, key), each) for key, each in reversed(inner.items())]
+            stack += [((*current_path, key), child) for key, child in reversed(inner.items())]
         elif isinstance(inner, list):
-            stack += [((*here, at), inner[at]) for at in range(len(inner) - 1, -1, -1)]
+            stack += [((*current_path, index), inner[index]) for index in range(len(inner) - 1, -1, -1)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,8 +207,8 @@ class Object:
 
     def _line_in_template(self, path: tuple[str | int, ...]) -> int:
         """Estimate a field's line in a Helm template by searching for each key in turn. Helm reports no lines."""
-        at = max(self.template.find(f"kind: {self.kind}\n"), 0)
-        for key in (each for each in path if isinstance(each, str)):
-            found = re.compile(rf"(?<![\w.-]){re.escape(key)}:").search(self.template, at)
-            at = found.start() if found else at
-        return self.template.count("\n", 0, at) + 1
+        offset = max(self.template.find(f"kind: {self.kind}\n"), 0)
+        for key in (step for step in path if isinstance(step, str)):
+            match = re.compile(rf"(?<![\w.-]){re.escape(key)}:").search(self.template, offset)
+            offset = match.start() if match else offset
+        return self.template.count("\n", 0, offset) + 1

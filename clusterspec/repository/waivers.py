@@ -82,56 +82,60 @@ class Waivers:
         return self._find(UNREAD, unread.object)
 
     def _find(self, rule: str, name: str) -> Waiver | None:
-        matching = (each for each in self.waivers if each.rule == rule)
-        return next((each for each in matching if fnmatch.fnmatchcase(name, each.object)), None)
+        matching = (waiver for waiver in self.waivers if waiver.rule == rule)
+        return next((waiver for waiver in matching if fnmatch.fnmatchcase(name, waiver.object)), None)
 
     def problems(
         self, used: Iterable[Waiver], known: Iterable[str], today: date
     ) -> tuple[WaiverProblem, ...]:
         """Return the waivers that are expired, unused, or name an unknown rule."""
-        return tuple(sorted(self._problems(frozenset(used), frozenset(known), today)))
+        return tuple(sorted(self._find_problems(frozenset(used), frozenset(known), today)))
 
-    def _problems(
+    def _find_problems(
         self, used: frozenset[Waiver], known: frozenset[str], today: date
     ) -> Iterator[WaiverProblem]:
-        for each in self.waivers:
-            name = f"{each.rule} for {each.object}"
-            if each.rule not in (UNREAD, *OF_A_CHANGE, *known):
-                yield WaiverProblem(each.place, name, "names a rule that does not exist")
-            elif each.expires < today:
-                yield WaiverProblem(each.place, name, f"expired on {each.expires}: fix the violation, or extend the waiver")
-            elif each not in used and each.rule not in OF_A_CHANGE:
-                yield WaiverProblem(each.place, name, "is not needed any more: remove it")
+        for waiver in self.waivers:
+            name = f"{waiver.rule} for {waiver.object}"
+            if waiver.rule not in (UNREAD, *OF_A_CHANGE, *known):
+                yield WaiverProblem(waiver.place, name, "names a rule that does not exist")
+            elif waiver.expires < today:
+                yield WaiverProblem(
+                    waiver.place,
+                    name,
+                    f"expired on {waiver.expires}: fix the violation, or extend the waiver",
+                )
+            elif waiver not in used and waiver.rule not in OF_A_CHANGE:
+                yield WaiverProblem(waiver.place, name, "is not needed any more: remove it")
 
 
 def load(path: Path, shown: str) -> Waivers:
     """Read a file of waivers; ``shown`` is its name in messages. Raises ``stored.BadFile``."""
     document, text = stored.toml(path, shown, FORMAT)
     lines = [number for number, line in enumerate(text.split("\n"), 1) if _HEADER.match(line)]
-    wrong = [
+    errors = [
         f"{shown}: the key {key!r} is not known{stored.meant(key, ['waiver'])}"
         for key in document
         if key != "waiver"
     ]
-    listed = document.get("waiver", [])
+    tables = document.get("waiver", [])
     if (
-        not isinstance(listed, list)
-        or len(lines) != len(listed)
-        or not all(isinstance(each, dict) for each in listed)
+        not isinstance(tables, list)
+        or len(lines) != len(tables)
+        or not all(isinstance(entry, dict) for entry in tables)
     ):
         raise stored.BadFile(f"{shown}: each waiver must be a [[waiver]] table")
-    found: list[Waiver] = []
-    for at, table in zip(lines, listed, strict=True):
-        if complaints := list(_complaints(table)):
-            wrong += [f"{shown}:{at}: {each}" for each in complaints]
+    waivers: list[Waiver] = []
+    for line_number, table in zip(lines, tables, strict=True):
+        if table_errors := list(_validate_waiver(table)):
+            errors += [f"{shown}:{line_number}: {error}" for error in table_errors]
         else:
-            found.append(Waiver(Place(shown, at), **table))
-    if wrong:
-        raise stored.BadFile("\n".join(wrong))
-    return Waivers(tuple(found))
+            waivers.append(Waiver(Place(shown, line_number), **table))
+    if errors:
+        raise stored.BadFile("\n".join(errors))
+    return Waivers(tuple(waivers))
 
 
-def _complaints(table: dict[str, Any]) -> Iterator[str]:
+def _validate_waiver(table: dict[str, Any]) -> Iterator[str]:
     for key in table:
         if key not in _KEYS:
             yield f"the key {key!r} is not known; a waiver has {', '.join(_KEYS)}{stored.meant(key, _KEYS)}"

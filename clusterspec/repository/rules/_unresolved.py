@@ -19,7 +19,7 @@ from clusterspec.repository.rules._words import PLACEHOLDER
 from clusterspec.repository.values import Object, get
 from clusterspec.text import listed
 
-_OF_OTHER_RULES = re.compile(r"(?:Cluster)?(?:Issuer|SecretStore)|StorageClass")
+_KINDS_OF_OTHER_RULES = re.compile(r"(?:Cluster)?(?:Issuer|SecretStore)|StorageClass")
 _ROLES_OF_OTHER_RULES = ("prerequisite", "generator", "issuer")
 _NAMESPACED = frozenset(
     "Bucket ConfigMap DaemonSet Deployment Gateway GitRepository GRPCRoute HelmChart HelmRepository HTTPRoute "  # noqa: SIM905
@@ -54,28 +54,28 @@ class Unresolved:
 
     def findings(self) -> Iterator[Violation | Unsure]:
         """Yield at most one finding per unresolved reference."""
-        for one in self._rendered.malformed:
-            yield Unsure(one.at(), str(one), "what it refers to: a field is missing, or has the wrong type")
+        for obj in self._rendered.malformed:
+            yield Unsure(obj.at(), str(obj), "what it refers to: a field is missing, or has the wrong type")
         for gap in self._gaps:
             if gap.lacks != _gaps.OBJECT:
-                yield from _of_part(gap)
-            elif slip := self._slip(gap):
-                yield slip
-            elif self._counts(gap):
-                found = self._of_object(gap)
+                yield from _report_missing_part(gap)
+            elif typo := self._detect_typo(gap):
+                yield typo
+            elif self._should_be_defined(gap):
+                finding = self._check_missing_object(gap)
                 # Only the chart knows what its values mean, so report them only if the name is definitely wrong.
-                if isinstance(found, Violation) or (found and not isinstance(gap.user, HelmRelease)):
-                    yield found
+                if isinstance(finding, Violation) or (finding and not isinstance(gap.user, HelmRelease)):
+                    yield finding
 
-    def _slip(self, gap: Gap) -> Violation | None:
+    def _detect_typo(self, gap: Gap) -> Violation | None:
         """Return a violation if the name is a typo of a name that is defined, or is or was referenced."""
         target = gap.target
-        if not self._is_judged(gap) or PLACEHOLDER.search(str(target)) or self._rendered.namesakes(target):
+        if not self._is_in_scope(gap) or PLACEHOLDER.search(str(target)) or self._rendered.namesakes(target):
             return None
         names = self._names.get((target.kind, target.namespace), ())
         name = _spelling.meant(self._repo, target.name, names, gap.place.file)
-        meant = Ref(target.kind, target.namespace, name)
-        is_defined = self._rendered.has(meant)
+        intended = Ref(target.kind, target.namespace, name)
+        is_defined = self._rendered.has(intended)
         # If neither name is defined, either could be the typo.
         if not name or (not is_defined and not _spelling.is_established(self._repo, name, target.name)):
             return None
@@ -83,7 +83,7 @@ class Unresolved:
             return None
         if any(maker.certain for maker in self._makers.of(target)):
             return None
-        return _absent(gap, str(meant) if is_defined else f"a reference to {meant}")
+        return _report_missing_object(gap, str(intended) if is_defined else f"a reference to {intended}")
 
     @cached_property
     def _names(self) -> dict[tuple[str, str], set[str]]:
@@ -96,17 +96,17 @@ class Unresolved:
             names.setdefault((ref.kind, ref.namespace), set()).add(ref.name)
         return names
 
-    def _is_judged(self, gap: Gap) -> bool:
+    def _is_in_scope(self, gap: Gap) -> bool:
         """Whether this rule covers a reference, and its target is neither built in nor declared as provided."""
         target = gap.target
-        if _OF_OTHER_RULES.fullmatch(target.kind) or gap.reference.role in _ROLES_OF_OTHER_RULES:
+        if _KINDS_OF_OTHER_RULES.fullmatch(target.kind) or gap.reference.role in _ROLES_OF_OTHER_RULES:
             return False
         return not (_BUILT_IN.fullmatch(str(target)) or self._repo.is_provided(str(target)))
 
-    def _counts(self, gap: Gap) -> bool:
+    def _should_be_defined(self, gap: Gap) -> bool:
         """Whether the target is missing and this repository is expected to define it."""
         target, snapshot = gap.target, self._rendered.snapshot
-        if not self._is_judged(gap) or self._comes_first(gap):
+        if not self._is_in_scope(gap) or self._is_created_by_bootstrap(gap):
             return False
         if namesakes := self._rendered.namesakes(target):
             is_strict = isinstance(gap.user, HelmRelease) or _STRICT_GROUPS.fullmatch(gap.user.group)
@@ -120,7 +120,7 @@ class Unresolved:
         # If the repository defines no object of some other kind, assume that the cluster provides that kind.
         return target.kind in _NAMESPACED or bool(snapshot.of(target.kind))
 
-    def _comes_first(self, gap: Gap) -> bool:
+    def _is_created_by_bootstrap(self, gap: Gap) -> bool:
         """Whether the bootstrap, Flux or Argo CD creates the target before the manifests are applied."""
         target, user = gap.target, gap.user
         if target.kind == "Namespace":
@@ -136,17 +136,17 @@ class Unresolved:
     @cached_property
     def _root_sources(self) -> set[str]:
         roots = [cluster.root for cluster in self._repo.clusters]
-        instances = (one for one in self._repo.written if one.kind == "FluxInstance")
+        instances = (obj for obj in self._repo.written if obj.kind == "FluxInstance")
         names = {SYSTEM, *(root.source.name for root in roots if root.source)}
-        names |= {str(one.get("spec", "sync", "name") or one.namespace) for one in instances}
+        names |= {str(obj.get("spec", "sync", "name") or obj.namespace) for obj in instances}
         names |= {str(get(document.body, "instance", "sync", "name")) for document in self._repo.documents}
         names |= {str(get(release.values, "instance", "sync", "name")) for release in self._repo.releases}
         # An unapplied source manifest that points to this repository is assumed to be applied manually.
-        applied = {one.name for one in self._repo.objects if one.kind == "GitRepository"}
-        own = (
-            one for one in self._repo.written if address(str(one.get("spec", "url"))) in self._repo.addresses
+        applied = {obj.name for obj in self._repo.objects if obj.kind == "GitRepository"}
+        own_sources = (
+            obj for obj in self._repo.written if address(str(obj.get("spec", "url"))) in self._repo.addresses
         )
-        return names | ({one.name for one in own} - applied)
+        return names | ({obj.name for obj in own_sources} - applied)
 
     @cached_property
     def _created_namespaces(self) -> set[str]:
@@ -169,7 +169,7 @@ class Unresolved:
     def _has_certificates(self) -> bool:
         objects = self._applied.objects
         return any(
-            one.kind == "Certificate" or "kubernetes.io/tls" in str(one.get("type")) for one in objects
+            obj.kind == "Certificate" or "kubernetes.io/tls" in str(obj.get("type")) for obj in objects
         )
 
     def _was_defined(self, target: Ref) -> bool:
@@ -180,16 +180,16 @@ class Unresolved:
         """The objects that this cluster's manifests defined before the change."""
         clusters = _applied.by_cluster(self._repo.earlier) if self._repo.earlier else ()
         objects = [
-            one for applied in clusters if applied.name == self._applied.name for one in applied.objects
+            obj for applied in clusters if applied.name == self._applied.name for obj in applied.objects
         ]
         secrets = (
-            Ref("Secret", one.namespace, secret[0])
-            for one in objects
-            if (secret := _applied.written_secret(one))
+            Ref("Secret", obj.namespace, secret[0])
+            for obj in objects
+            if (secret := _applied.written_secret(obj))
         )
         return {*map(_gaps.ref_of, objects), *secrets}
 
-    def _of_object(self, gap: Gap) -> Violation | Unsure | None:
+    def _check_missing_object(self, gap: Gap) -> Violation | Unsure | None:
         target, user = gap.target, str(gap.user)
         same_kind = self._rendered.snapshot.of(target.kind)
         if any(
@@ -199,27 +199,29 @@ class Unresolved:
                 gap.place, user, f"whether there will be a {target}: a name has a variable", "variable"
             )
         if target not in self._known_makers:
-            self._known_makers[target] = self._maker(gap)
+            self._known_makers[target] = self._find_creator(gap)
         if maker := self._known_makers[target]:
             # The baseline ignores the text from ": not rendered here" on, which depends on other manifests.
-            why = f"whether {maker.sort} makes the {target}: not rendered here: {maker.said}"
-            return None if maker.certain else Unsure(gap.place, user, why, "maker")
-        return _absent(gap, listed(alike) if (alike := list(map(str, self._rendered.alike(target)))) else "")
+            reason = f"whether {maker.sort} makes the {target}: not rendered here: {maker.said}"
+            return None if maker.certain else Unsure(gap.place, user, reason, "maker")
+        return _report_missing_object(
+            gap, listed(similar) if (similar := list(map(str, self._rendered.alike(target)))) else ""
+        )
 
-    def _maker(self, gap: Gap) -> Maker | None:
+    def _find_creator(self, gap: Gap) -> Maker | None:
         target = gap.target
         was_defined = self._was_defined(target)
         maker = next((maker for maker in self._makers.of(target) if maker.named or not was_defined), None)
-        if not was_defined and self._is_turned_away(gap):
+        if not was_defined and self._is_redirected(gap):
             return next((maker for maker in self._makers.of(target) if maker.named), None)
-        if maker or was_defined or not self._is_often_made_by_hand(gap):
+        if maker or was_defined or not self._may_be_created_manually(gap):
             return maker
         # An unreferenced object with a similar name is probably the intended target.
         unused = (ref for ref in self._rendered.alike(target) if ref not in self._rendered.references.to)
         is_misspelt = any(unused) and (target.kind != "Secret" or not self._is_in_values(target))
         return None if is_misspelt else Maker(BY_HAND, "nothing in the repository")
 
-    def _is_turned_away(self, gap: Gap) -> bool:
+    def _is_redirected(self, gap: Gap) -> bool:
         """Whether the change redirects a reference from an object in Git to a name that no other file mentions."""
         user = next((ref for ref, user in self._rendered.users.items() if user is gap.user), None)
         return any(
@@ -241,26 +243,26 @@ class Unresolved:
         """Whether at most one object of a kind is missing. Several suggest that the kind is managed outside Git."""
         if kind not in self._missing_counts:
             gaps = (gap for gap in self._gaps if gap.target.kind == kind and gap.lacks == _gaps.OBJECT)
-            needed = {gap.target for gap in gaps if self._counts(gap)}
+            needed = {gap.target for gap in gaps if self._should_be_defined(gap)}
             self._missing_counts[kind] = sum(
                 all(maker.sort == BY_HAND for maker in self._makers.of(ref)) for ref in needed
             )
         return self._missing_counts[kind] <= 1
 
     def _is_in_values(self, target: Ref) -> bool:
-        alike = self._rendered.alike(target)
+        similar = self._rendered.alike(target)
         return all(
-            any(ref.name in str(release.values) for release in self._applied.releases) for ref in alike
+            any(ref.name in str(release.values) for release in self._applied.releases) for ref in similar
         )
 
-    def _is_often_made_by_hand(self, gap: Gap) -> bool:
+    def _may_be_created_manually(self, gap: Gap) -> bool:
         target, snapshot, repo = gap.target, self._rendered.snapshot, self._repo
         has_neighbours = bool(snapshot.of(target.kind, target.namespace))
         if not (repo.clusters or repo.synced) or any(cluster.guessed for cluster in repo.clusters):
             # The cluster may receive objects other than these manifests.
             return True
         if target.kind in ("Namespace", "Secret"):
-            is_of_an_operator = target.kind == "Namespace" and self._has_only_settings(target.name)
+            is_of_an_operator = target.kind == "Namespace" and self._has_only_custom_resources(target.name)
             return is_of_an_operator or not (has_neighbours and self._is_the_only_absent(target.kind))
         if target.kind == "ConfigMap" and not self._is_the_only_absent(target.kind):
             return True
@@ -271,15 +273,15 @@ class Unresolved:
         return (
             is_of_bootstrap
             or target.kind not in _NAMESPACED
-            or not (has_neighbours or self._is_ours(target.namespace))
+            or not (has_neighbours or self._is_managed_namespace(target.namespace))
         )
 
-    def _has_only_settings(self, namespace: str) -> bool:
+    def _has_only_custom_resources(self, namespace: str) -> bool:
         """Whether a namespace has only custom resources, which means that their operator is installed separately."""
-        groups = {one.group for one in self._applied.objects if one.namespace == namespace}
+        groups = {obj.group for obj in self._applied.objects if obj.namespace == namespace}
         return not any(map(_STRICT_GROUPS.fullmatch, groups))
 
-    def _is_ours(self, namespace: str) -> bool:
+    def _is_managed_namespace(self, namespace: str) -> bool:
         """Whether the repository manages a namespace, rather than adding to a separate installation."""
         snapshot = self._rendered.snapshot
         runs_there = any(snapshot.of(kind, namespace) for kind in (*_pods.KINDS, "HelmRelease"))
@@ -290,13 +292,13 @@ class Unresolved:
         )
 
 
-def _absent(gap: Gap, alike: str) -> Violation:
-    found = (
+def _report_missing_object(gap: Gap, similar: str) -> Violation:
+    message = (
         f"it needs {gap.target} for {gap.where}, which nothing defines"
-        + f", and there is {alike}" * bool(alike)
+        + f", and there is {similar}" * bool(similar)
     )
-    wanted = f"an applied {gap.target.kind} with that name, or a reference to an existing one"
-    return Violation(gap.place, str(gap.user), found, wanted, cause=str(gap.target))
+    expected = f"an applied {gap.target.kind} with that name, or a reference to an existing one"
+    return Violation(gap.place, str(gap.user), message, expected, cause=str(gap.target))
 
 
 def _may_become(ref: Ref, target: Ref) -> bool:
@@ -307,7 +309,7 @@ def _may_become(ref: Ref, target: Ref) -> bool:
     return bool(re.fullmatch(pattern, str(target)))
 
 
-def _of_part(gap: Gap) -> Iterator[Violation]:
+def _report_missing_part(gap: Gap) -> Iterator[Violation]:
     if PLACEHOLDER.search(" ".join((gap.wanted, *gap.offered))):
         return
     yield Violation(

@@ -13,7 +13,7 @@ from clusterspec.repository.values import Unread
 DEFINITION = "CustomResourceDefinition"
 _DEFINITIONS = re.compile(r"crd|gateway-api", re.IGNORECASE)
 """Matches URLs that contain only CRDs."""
-_MAKERS = {"Composition", "Object", "ResourceSet"}
+_EMBEDDING_KINDS = {"Composition", "Object", "ResourceSet"}
 """Kinds that hold the manifests of other objects."""
 
 
@@ -21,24 +21,26 @@ def unless_source_unread(repo: Repository, violation: Violation, kind: str, name
     """Return a missing-object violation, or ``Unsure`` if an unrendered input may define the object."""
     if (maker := next(makers(repo, kind, name), None)) is None:
         return violation
-    if _spelling.meant(repo, name, {one.name for one in repo.kinds(kind)}, violation.place.file):
+    if _spelling.meant(repo, name, {obj.name for obj in repo.kinds(kind)}, violation.place.file):
         return violation
-    why = f"whether {maker} makes the {kind} {name}"
-    return Unsure(violation.place, violation.object, why, cause=f"{kind} {name}")
+    reason = f"whether {maker} makes the {kind} {name}"
+    return Unsure(violation.place, violation.object, reason, cause=f"{kind} {name}")
 
 
 def makers(repo: Repository, kind: str, name: str) -> Iterator[str]:
     """The charts, generators, Terraform, scripts and unread files that may define an object."""
-    named = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
-    defined = re.compile(rf"kind\W{{1,6}}{re.escape(kind)}\b.{{0,300}}?metadata", re.DOTALL)
-    for said, text in repo.once("not rendered", lambda: tuple(_texts(repo))):
-        if kind in text and defined.search(text) and (named.search(text) or "<<" in text):
-            yield said
-    for each in repo.unread:
+    name_pattern = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
+    manifest_pattern = re.compile(rf"kind\W{{1,6}}{re.escape(kind)}\b.{{0,300}}?metadata", re.DOTALL)
+    for description, text in repo.once("not rendered", lambda: tuple(_list_unrendered_texts(repo))):
+        if kind in text and manifest_pattern.search(text) and (name_pattern.search(text) or "<<" in text):
+            yield description
+    for unread in repo.unread:
         # In a Flux repository, an input that Flux does not apply counts only if it mentions the name.
-        beside = bool(repo.clusters) and not each.renderer
-        if may_define(each, kind, name) and (not beside or each.text is None or named.search(each.text)):
-            yield f"what is unread at {each.place.file}"
+        is_unapplied = bool(repo.clusters) and not unread.renderer
+        if may_define(unread, kind, name) and (
+            not is_unapplied or unread.text is None or name_pattern.search(unread.text)
+        ):
+            yield f"what is unread at {unread.place.file}"
 
 
 def may_define(unread: Unread, kind: str, name: str) -> bool:
@@ -52,10 +54,12 @@ def may_define(unread: Unread, kind: str, name: str) -> bool:
     return kind in unread.text and (name in unread.text or bool(re.search(r"name: .?[{$]", unread.text)))
 
 
-def _texts(repo: Repository) -> Iterator[tuple[str, str]]:
-    yield from ((str(each), str(each.values)) for each in repo.releases if each.rendered is None)
-    yield from ((str(each), str(each.body)) for each in repo.objects if each.kind in _MAKERS)
+def _list_unrendered_texts(repo: Repository) -> Iterator[tuple[str, str]]:
+    yield from ((str(release), str(release.values)) for release in repo.releases if release.rendered is None)
+    yield from ((str(obj), str(obj.body)) for obj in repo.objects if obj.kind in _EMBEDDING_KINDS)
     yield from (
-        (str(each), f"{each.body} {_layers.text_of(each)}") for each in repo.blocks if each.kind == "resource"
+        (str(block), f"{block.body} {_layers.text_of(block)}")
+        for block in repo.blocks
+        if block.kind == "resource"
     )
-    yield from ((each.place.file, each.text) for each in repo.scripts)
+    yield from ((script.place.file, script.text) for script in repo.scripts)

@@ -36,23 +36,23 @@ def is_off(values: Any, path: tuple[str | int, ...]) -> bool:
 
 def variable(path: tuple[str | int, ...], value: Any) -> tuple[str, Any]:
     """Return the name and value of a setting, which is a mapping entry or a container ``env`` item."""
-    given = table(value)
-    if "name" in given and "value" in given:
-        return str(given["name"]), given["value"]
+    fields = table(value)
+    if "name" in fields and "value" in fields:
+        return str(fields["name"]), fields["value"]
     return str(path[-1]) if path else "", value
 
 
 def strings(value: Any) -> Iterator[tuple[tuple[str | int, ...], str]]:
     """Yield every nested string with its path."""
-    return ((path, each) for path, each in walk(value) if isinstance(each, str))
+    return ((path, text) for path, text in walk(value) if isinstance(text, str))
 
 
 def everywhere(repo: Repository) -> tuple[tuple[Place, str], ...]:
     """Return every string in the repository's YAML, Terraform and script commands, with its location."""
-    return repo.once("everywhere", lambda: tuple(_everywhere(repo)))
+    return repo.once("everywhere", lambda: tuple(_collect_strings(repo)))
 
 
-def _everywhere(repo: Repository) -> Iterator[tuple[Place, str]]:
+def _collect_strings(repo: Repository) -> Iterator[tuple[Place, str]]:
     for document in repo.documents:
         for path, text in strings(document.body):
             yield document.at(*path), text
@@ -66,9 +66,9 @@ def _everywhere(repo: Repository) -> Iterator[tuple[Place, str]]:
 
 def addresses(text: str) -> Iterator[IPv4Address]:
     """The IPv4 addresses that a text names."""
-    for found in ADDRESS.findall(text):
+    for candidate in ADDRESS.findall(text):
         try:
-            yield IPv4Address(found)
+            yield IPv4Address(candidate)
         except ValueError:
             continue
 

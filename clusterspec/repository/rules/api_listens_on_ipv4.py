@@ -15,26 +15,26 @@ SAID = re.compile(r"[\"']?bind-address[\"']?\s*[=:]\s*[\"']([^\"'\s]*)[\"']")
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report API server bind addresses that are not IPv4."""
-    for place, said in _given(repo):
-        if ":" in said:
-            found = f"the API server is bound to {said}"
-            yield Violation(place, "bind-address of the API server", found, "bind-address: 0.0.0.0")
+    for place, address in _find_bind_addresses(repo):
+        if ":" in address:
+            message = f"the API server is bound to {address}"
+            yield Violation(place, "bind-address of the API server", message, "bind-address: 0.0.0.0")
 
 
-def _given(repo: Repository) -> Iterator[tuple[Place, str]]:
-    for at, path, value in _machines.values(repo):
-        other = {"controllerManager", "proxy", "scheduler"} & set(path)
+def _find_bind_addresses(repo: Repository) -> Iterator[tuple[Place, str]]:
+    for locate, path, value in _machines.values(repo):
+        other_components = {"controllerManager", "proxy", "scheduler"} & set(path)
         is_address = path[-1:] == ("bind-address",) and isinstance(value, str)
-        if is_address and not other:
-            yield at(*path), value
+        if is_address and not other_components:
+            yield locate(*path), value
     for place, text in _machines.texts(repo):
-        yield from ((place, said) for said in SAID.findall(text.partition("apiServer")[2]))
+        yield from ((place, address) for address in SAID.findall(text.partition("apiServer")[2]))
 
 
-def _applies(repo: Repository) -> str:
+def _skip_reason(repo: Repository) -> str:
     return _machines.why_not_applicable(repo) or (
         ""
-        if next(_given(repo), None)
+        if next(_find_bind_addresses(repo), None)
         else "no bind-address is set, so Talos chooses one by address family"
     )
 
@@ -45,6 +45,6 @@ DECISION = Decision(
     signs=r"(?i)bind|apiserver",
     incident="apiserver-ipv6-bind",
     reads=("yaml", "hcl"),
-    applies=_applies,
+    applies=_skip_reason,
     check=check,
 )

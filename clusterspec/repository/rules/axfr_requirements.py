@@ -23,22 +23,24 @@ PRIVILEGED = "pod-security.kubernetes.io/enforce"
 def check(repo: Repository) -> Iterator[Violation]:
     """Report each AXFR requirement that a PowerDNS server does not meet."""
     for server in _powerdns.servers(repo):
-        yield from _sysctl(server)
-        if _cilium(repo):
-            yield from _denylist(server)
-        yield from _policy(repo, server)
-        yield from _namespace(repo, server)
-        yield from _transfer(repo, server)
-    yield from _kubelet(repo, next(_powerdns.servers(repo)))
+        yield from _check_sysctl(server)
+        if _has_cilium(repo):
+            yield from _check_denylist(server)
+        yield from _check_traffic_policy(repo, server)
+        yield from _check_pod_security(repo, server)
+        yield from _check_transfer_settings(repo, server)
+    yield from _check_kubelet(repo, next(_powerdns.servers(repo)))
 
 
-def _sysctl(server: Server) -> Iterator[Violation]:
-    given, place = _of_pods(server, ("spec", "securityContext", "sysctls"), "podSecurityContext", "sysctls")
-    if {str(each.get("value")) for each in maps(given) if each.get("name") == SYSCTL} != {"1"}:
+def _check_sysctl(server: Server) -> Iterator[Violation]:
+    sysctls, place = _get_pod_setting(
+        server, ("spec", "securityContext", "sysctls"), "podSecurityContext", "sysctls"
+    )
+    if {str(sysctl.get("value")) for sysctl in maps(sysctls) if sysctl.get("name") == SYSCTL} != {"1"}:
         yield Violation(place, server.said, f"its pods are not given {SYSCTL}", f"the sysctl {SYSCTL} = 1")
 
 
-def _of_pods(server: Server, inside: tuple[str, ...], *values: str) -> tuple[Any, Place]:
+def _get_pod_setting(server: Server, inside: tuple[str, ...], *values: str) -> tuple[Any, Place]:
     """A setting of the server's pods, from their template or from the chart's values, and its place."""
     if server.pods is None:
         return server.value(*values)
@@ -46,26 +48,31 @@ def _of_pods(server: Server, inside: tuple[str, ...], *values: str) -> tuple[Any
     return server.pods.get(*path), server.pods.at(*path)
 
 
-def _denylist(server: Server) -> Iterator[Violation]:
-    given, place = _of_pods(server, ("metadata", "annotations"), "podAnnotations")
-    said = str(_words.table(given).get(DENYLIST, ""))
-    missing = [each for each in ("53/TCP", "53/UDP") if each not in said]
+def _check_denylist(server: Server) -> Iterator[Violation]:
+    annotations, place = _get_pod_setting(server, ("metadata", "annotations"), "podAnnotations")
+    denylist = str(_words.table(annotations).get(DENYLIST, ""))
+    missing = [port for port in ("53/TCP", "53/UDP") if port not in denylist]
     if missing:
-        found = f"its pods' annotation {DENYLIST} lacks {' and '.join(missing)}"
-        yield Violation(place, server.said, found, f'{DENYLIST}: "53/TCP,53/UDP"', "proxy")
+        message = f"its pods' annotation {DENYLIST} lacks {' and '.join(missing)}"
+        yield Violation(place, server.said, message, f'{DENYLIST}: "53/TCP,53/UDP"', "proxy")
 
 
-def _cilium(repo: Repository) -> bool:
+def _has_cilium(repo: Repository) -> bool:
     """Whether Terraform or Flux installs Cilium."""
     by_terraform = (chart for _, chart in _charts.by_terraform(repo.blocks))
     return "cilium" in {*by_terraform, *map(_charts.name_of, repo.releases)}
 
 
-def _policy(repo: Repository, server: Server) -> Iterator[Violation]:
-    said = "externalTrafficPolicy is Local, so the VIP answers only at the node of the pod"
-    for one in _powerdns.services(repo, server):
-        if one.get("spec", "externalTrafficPolicy") == "Local" and one.get("spec", "type") == "LoadBalancer":
-            yield Violation(one.at("spec", "externalTrafficPolicy"), str(one), said, CLUSTER, "policy")
+def _check_traffic_policy(repo: Repository, server: Server) -> Iterator[Violation]:
+    message = "externalTrafficPolicy is Local, so the VIP answers only at the node of the pod"
+    for service in _powerdns.services(repo, server):
+        if (
+            service.get("spec", "externalTrafficPolicy") == "Local"
+            and service.get("spec", "type") == "LoadBalancer"
+        ):
+            yield Violation(
+                service.at("spec", "externalTrafficPolicy"), str(service), message, CLUSTER, "policy"
+            )
     local = server.release.local if server.release else None
     bodies = [server.release.values] if server.release else []
     bodies += [local.values.body] if local and local.values else []
@@ -76,36 +83,39 @@ def _policy(repo: Repository, server: Server) -> Iterator[Violation]:
         if path[-1:] == ("externalTrafficPolicy",) and value == "Local"
     ]
     if paths:
-        yield Violation(server.value(*map(str, paths[0]))[1], server.said, said, CLUSTER, "policy")
+        yield Violation(server.value(*map(str, paths[0]))[1], server.said, message, CLUSTER, "policy")
 
 
-def _namespace(repo: Repository, server: Server) -> Iterator[Violation]:
-    for one in {
-        each.at(): each for each in (*repo.kinds("Namespace"), *repo.written) if each.kind == "Namespace"
+def _check_pod_security(repo: Repository, server: Server) -> Iterator[Violation]:
+    for namespace in {
+        obj.at(): obj for obj in (*repo.kinds("Namespace"), *repo.written) if obj.kind == "Namespace"
     }.values():
-        if one.name == server.namespace and one.get("metadata", "labels", PRIVILEGED) != "privileged":
-            found = f"pod security is {one.get('metadata', 'labels', PRIVILEGED, default='not set')}"
+        if (
+            namespace.name == server.namespace
+            and namespace.get("metadata", "labels", PRIVILEGED) != "privileged"
+        ):
+            message = f"pod security is {namespace.get('metadata', 'labels', PRIVILEGED, default='not set')}"
             yield Violation(
-                one.at("metadata", "labels"),
-                str(one),
-                f"{found}, and the sysctl needs privileged",
+                namespace.at("metadata", "labels"),
+                str(namespace),
+                f"{message}, and the sysctl needs privileged",
                 f"{PRIVILEGED}: privileged",
             )
 
 
-def _transfer(repo: Repository, server: Server) -> Iterator[Violation]:
+def _check_transfer_settings(repo: Repository, server: Server) -> Iterator[Violation]:
     """By default, PowerDNS allows transfers only from its own host."""
-    for place, key, value in _settings(repo, server):
+    for place, key, value in _read_settings(repo, server):
         if key == "disable-axfr" and str(value).lower() in {"yes", "true", "on"}:
             yield Violation(place, server.said, "disable-axfr is on", "disable-axfr: no")
-    names = {key for _, key, _ in _settings(repo, server)}
+    names = {key for _, key, _ in _read_settings(repo, server)}
     if server.release and "allow-axfr-ips" not in names:
         yield Violation(
             server.place, server.said, "it sets no allow-axfr-ips", "allow-axfr-ips with the VPS' address"
         )
 
 
-def _settings(repo: Repository, server: Server) -> Iterator[tuple[Place, str, Any]]:
+def _read_settings(repo: Repository, server: Server) -> Iterator[tuple[Place, str, Any]]:
     bodies: list[tuple[Any, Callable[..., Place]]] = []
     if server.release:
         release = server.release.object
@@ -116,28 +126,30 @@ def _settings(repo: Repository, server: Server) -> Iterator[tuple[Place, str, An
     elif server.pods:
         bodies.append((server.pods.body, server.pods.at))
         bodies += [
-            (each.body, each.at) for each in repo.kinds("ConfigMap") if each.namespace == server.namespace
+            (config_map.body, config_map.at)
+            for config_map in repo.kinds("ConfigMap")
+            if config_map.namespace == server.namespace
         ]
     for body, at in bodies:
-        for path, each in walk(body):
-            name, value = _words.variable(path, each)
+        for path, entry in walk(body):
+            name, value = _words.variable(path, entry)
             yield at(*path), name.lower().removeprefix("pdns_").replace("_", "-"), value
             if isinstance(value, str) and "\n" in value:
-                for key, said in re.findall(r"^\s*([a-z-]+)\s*=\s*(\S*)", value, re.MULTILINE):
-                    yield at(*path), key, said
+                for key, setting in re.findall(r"^\s*([a-z-]+)\s*=\s*(\S*)", value, re.MULTILINE):
+                    yield at(*path), key, setting
 
 
-def _kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
+def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
     """The kubelets must allow the sysctl, if the repository configures the machines."""
-    machines = any("machine_configuration" in each for block in repo.blocks for each in block.labels) or any(
+    machines = any("machine_configuration" in text for block in repo.blocks for text in block.labels) or any(
         "talos" in document.file for document in repo.documents
     )
-    keys = (str(path) for each in (*repo.documents, *repo.blocks) for path, _ in walk(each.body))
+    keys = (str(path) for source in (*repo.documents, *repo.blocks) for path, _ in walk(source.body))
     texts = (text for _, text in _words.everywhere(repo))
-    if machines and not any("allowed-unsafe-sysctls" in each for each in chain(texts, keys)):
-        found = f"no machine's kubelet allows {SYSCTL}, and refuses its pods"
+    if machines and not any("allowed-unsafe-sysctls" in text for text in chain(texts, keys)):
+        message = f"no machine's kubelet allows {SYSCTL}, and refuses its pods"
         yield Violation(
-            server.place, server.said, found, f"allowed-unsafe-sysctls: {SYSCTL} in the machines' kubelets"
+            server.place, server.said, message, f"allowed-unsafe-sysctls: {SYSCTL} in the machines' kubelets"
         )
 
 

@@ -12,9 +12,9 @@ def check(repo: Repository) -> Iterator[Violation]:
     """Report charts that fail to render because of their own templates or values, not for lack of a cluster."""
     for unread in repo.unread:
         if unread.broken:
-            wanted = "a chart that `helm template` renders"
+            expected = "a chart that `helm template` renders"
             yield Violation(
-                unread.place, unread.object, unread.why, wanted, cause=unread.cause, unread=unread
+                unread.place, unread.object, unread.why, expected, cause=unread.cause, unread=unread
             )
 
 

@@ -21,19 +21,25 @@ WAITS = re.compile(r"\b(?:until|while|sleep|kubectl|curl|wait)\b")
 def check(repo: Repository) -> Iterator[Violation]:
     """Report CNI releases that do not wait for the API server, or that wait for it on the VIP."""
     for layer in _layers.layers(repo):
-        known = {f"{each.labels[0]}.{each.labels[1]}": each for each in layer.blocks if len(each.labels) > 1}
-        for release in _releases(layer):
-            yield from _of_release(repo, release, known)
+        resources = {
+            f"{block.labels[0]}.{block.labels[1]}": block for block in layer.blocks if len(block.labels) > 1
+        }
+        for release in _find_cni_releases(layer):
+            yield from _check_release(repo, release, resources)
 
 
-def _releases(layer: _layers.Layer) -> Iterator[Block]:
+def _find_cni_releases(layer: _layers.Layer) -> Iterator[Block]:
     return (release for release, chart in _charts.by_terraform(layer.blocks) if chart in CHARTS)
 
 
-def _of_release(repo: Repository, release: Block, known: dict[str, Block]) -> Iterator[Violation]:
-    if not any(release.body.get(each) is True for each in ("wait", "atomic")) and "wait" in release.body:
+def _check_release(repo: Repository, release: Block, resources: dict[str, Block]) -> Iterator[Violation]:
+    if not any(release.body.get(option) is True for option in ("wait", "atomic")) and "wait" in release.body:
         yield Violation(release.at("wait"), str(release), "it does not wait for its own pods", "wait = true")
-    gates = [each for each in _needed(release, known) if WAITS.search(_text(repo, each))]
+    gates = [
+        dependency
+        for dependency in _walk_dependencies(release, resources)
+        if WAITS.search(_provisioner_text(repo, dependency))
+    ]
     if not gates:
         yield Violation(
             release.at("depends_on"),
@@ -42,8 +48,8 @@ def _of_release(repo: Repository, release: Block, known: dict[str, Block]) -> It
             "depends_on with a resource that waits for the API server on the first control-plane node",
         )
     for gate in gates:
-        said = _layers.text_of(gate)
-        if VIP.search(said) or vips(repo) & set(_words.addresses(said)):
+        gate_text = _layers.text_of(gate)
+        if VIP.search(gate_text) or vips(repo) & set(_words.addresses(gate_text)):
             yield Violation(
                 gate.at(),
                 str(gate),
@@ -52,31 +58,35 @@ def _of_release(repo: Repository, release: Block, known: dict[str, Block]) -> It
             )
 
 
-def _needed(block: Block, known: dict[str, Block]) -> Iterator[Block]:
+def _walk_dependencies(block: Block, resources: dict[str, Block]) -> Iterator[Block]:
     seen: set[str] = set()
     waiting = list(_layers.depends_on(block))
     while waiting:
         address = waiting.pop()
-        if address in known and address not in seen:
+        if address in resources and address not in seen:
             seen.add(address)
-            yield known[address]
-            waiting += _layers.depends_on(known[address])
+            yield resources[address]
+            waiting += _layers.depends_on(resources[address])
 
 
-def _text(repo: Repository, block: Block) -> str:
+def _provisioner_text(repo: Repository, block: Block) -> str:
     """Return the text of a block that has a provisioner, including the scripts that it runs."""
-    own = _layers.text_of(block)
-    called = [each.text for each in repo.scripts if _name(each.place) and _name(each.place) in own]
-    return "\n".join((own, *called)) if "provisioner" in {each.kind for each in block.blocks} else ""
+    block_text = _layers.text_of(block)
+    called = [
+        script.text
+        for script in repo.scripts
+        if _script_name(script.place) and _script_name(script.place) in block_text
+    ]
+    return "\n".join((block_text, *called)) if "provisioner" in {child.kind for child in block.blocks} else ""
 
 
-def _name(place: Place) -> str:
+def _script_name(place: Place) -> str:
     name = place.file.rpartition("/")[2]
     return name if name.endswith(".sh") else ""
 
 
-def _applies(repo: Repository) -> str:
-    installs = any(release for layer in _layers.layers(repo) for release in _releases(layer))
+def _skip_reason(repo: Repository) -> str:
+    installs = any(release for layer in _layers.layers(repo) for release in _find_cni_releases(layer))
     return _layers.no_layers(repo) or ("" if installs else "Terraform does not install a CNI here")
 
 
@@ -86,6 +96,6 @@ DECISION = Decision(
     signs=r"(?i)cni|cilium",
     incident="vip-waits-for-cni",
     reads=("hcl", "shell"),
-    applies=_applies,
+    applies=_skip_reason,
     check=check,
 )

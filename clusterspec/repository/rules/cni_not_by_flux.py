@@ -38,12 +38,15 @@ def check(repo: Repository) -> Iterator[Violation]:
     for cluster in repo.clusters:
         for release in repo.releases_in(cluster):
             if (chart := _charts.name_of(release)) in CHARTS:
-                found = f"Flux installs the chart {chart}"
-                yield Violation(release.object.at("spec"), str(release), found, SATISFIES)
-        for one in cluster.kinds("DaemonSet", "Deployment"):
-            if one.name in PROGRAMS:
+                message = f"Flux installs the chart {chart}"
+                yield Violation(release.object.at("spec"), str(release), message, SATISFIES)
+        for workload in cluster.kinds("DaemonSet", "Deployment"):
+            if workload.name in PROGRAMS:
                 yield Violation(
-                    one.at("metadata", "name"), str(one), "Flux applies a CNI's own workload", SATISFIES
+                    workload.at("metadata", "name"),
+                    str(workload),
+                    "Flux applies a CNI's own workload",
+                    SATISFIES,
                 )
 
 

@@ -15,15 +15,15 @@ SATISFIES = "CoreDNS managed by Talos, with any customisation in the machine con
 def check(repo: Repository) -> Iterator[Violation]:
     """Report CoreDNS objects and releases that Flux applies to kube-system."""
     for cluster in repo.clusters:
-        for one in cluster.kinds(*KINDS):
-            if one.namespace == "kube-system" and one.name in {"coredns", "kube-dns"}:
+        for obj in cluster.kinds(*KINDS):
+            if obj.namespace == "kube-system" and obj.name in {"coredns", "kube-dns"}:
                 yield Violation(
-                    one.at("metadata", "name"), str(one), "Flux writes it, and so does Talos", SATISFIES
+                    obj.at("metadata", "name"), str(obj), "Flux writes it, and so does Talos", SATISFIES
                 )
         for release in repo.releases_in(cluster):
             if _charts.name_of(release) == "coredns" and release.namespace == "kube-system":
-                found = "Flux installs the chart coredns"
-                yield Violation(release.object.at("spec"), str(release), found, SATISFIES)
+                message = "Flux installs the chart coredns"
+                yield Violation(release.object.at("spec"), str(release), message, SATISFIES)
 
 
 DECISION = Decision(

@@ -52,51 +52,68 @@ _OPERATOR = "flux-operator"
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report custom resources that are applied before their CRD, once per Kustomization and API group."""
-    earlier = set(_charts.beforehand(repo))
+    preinstalled = set(_charts.beforehand(repo))
     for cluster in repo.clusters:
         before = _graph.before(cluster)
-        by_renderer = {"/".join(key): each for key, each in cluster.by_key.items()}
-        used = _used(cluster)
+        by_renderer = {"/".join(key): member for key, member in cluster.by_key.items()}
+        used = _group_custom_resources(cluster)
         # Objects that two Kustomizations apply are reported by the one-owner rule.
-        shared = {key for key, count in Counter(one.key for one in cluster.objects).items() if count > 1}
+        shared = {key for key, count in Counter(obj.key for obj in cluster.objects).items() if count > 1}
         groups = {group for _, group in used}
-        bootstrap = {group for chart in earlier for group in _charts.defined(chart, groups)}
+        bootstrap = {group for chart in preinstalled for group in _charts.defined(chart, groups)}
         bootstrap |= {group for group in groups if _is_bootstrapped(repo, group)}
-        providers = _providers(repo, cluster, groups)
+        providers = _find_providers(repo, cluster, groups)
         for (renderer, group), objects in used.items():
-            own = by_renderer[renderer]
-            key, above = own.key, {each.key for each in _graph.ancestors(cluster, own)}
+            kustomization = by_renderer[renderer]
+            key, ancestors = (
+                kustomization.key,
+                {ancestor.key for ancestor in _graph.ancestors(cluster, kustomization)},
+            )
             if group in bootstrap or any(
-                each.in_time(key, before, above) for each in providers.get(group, ())
+                provider.in_time(key, before, ancestors) for provider in providers.get(group, ())
             ):
                 continue
             place = objects[0].at("kind")
-            what = str(objects[0]) + (f" and {len(objects) - 1} more" if len(objects) > 1 else "")
-            if _is_blind(repo, {key, *above, *before[key], *_children(cluster, before[key])}, group):
-                why = f"not all of what comes before Kustomization {renderer} was read; it may define {group}"
-                yield Unsure(place, what, why, group)
-            elif not any(each.sure for each in providers.get(group, ())) or cluster.guessed:
-                yield Unsure(place, what, f"no manifest here is known to define the kinds of {group}", group)
-            elif repo.once("unseen bootstrap", lambda: _has_unseen_bootstrap(repo, earlier)):
-                why = f"whether the bootstrap, which is not in the repository, defines the kinds of {group}"
-                yield Unsure(place, what, why, group, outside=True)
+            subject = str(objects[0]) + (f" and {len(objects) - 1} more" if len(objects) > 1 else "")
+            if _may_have_unread_crds(
+                repo, {key, *ancestors, *before[key], *_children(cluster, before[key])}, group
+            ):
+                reason = (
+                    f"not all of what comes before Kustomization {renderer} was read; it may define {group}"
+                )
+                yield Unsure(place, subject, reason, group)
+            elif not any(provider.sure for provider in providers.get(group, ())) or cluster.guessed:
+                yield Unsure(
+                    place, subject, f"no manifest here is known to define the kinds of {group}", group
+                )
+            elif repo.once("unseen bootstrap", lambda: _has_unseen_bootstrap(repo, preinstalled)):
+                reason = (
+                    f"whether the bootstrap, which is not in the repository, defines the kinds of {group}"
+                )
+                yield Unsure(place, subject, reason, group, outside=True)
             else:
-                by = min(each.said for each in providers[group] if each.sure)
+                provider_name = min(provider.said for provider in providers[group] if provider.sure)
                 # Flux retries until the CRDs exist, unless their Kustomization waits for this one.
                 may_wait = any(
-                    each.key != key and not _graph.waits_for(cluster, before, each.key, key)
-                    for each in providers[group]
+                    provider.key != key and not _graph.waits_for(cluster, before, provider.key, key)
+                    for provider in providers[group]
                 )
                 yield Violation(
                     place,
-                    what,
-                    f"Kustomization {renderer} uses kinds of {group}, and does not come after {by}, which defines them",
-                    f"a dependency on the Kustomization of {by}"
+                    subject,
+                    (
+                        f"Kustomization {renderer} uses kinds of {group}, and does not come after "
+                        f"{provider_name}, which defines them"
+                    ),
+                    f"a dependency on the Kustomization of {provider_name}"
                     if may_wait
-                    else f"these objects in a separate Kustomization that depends on the Kustomization of {by}",
-                    cause=renderer if all(each.key == key for each in providers[group]) else by,
+                    else "these objects in a separate Kustomization that depends on the Kustomization of "
+                    f"{provider_name}",
+                    cause=renderer
+                    if all(provider.key == key for provider in providers[group])
+                    else provider_name,
                     habit="order",
-                    minor=may_wait or all(one.key in shared for one in objects),
+                    minor=may_wait or all(obj.key in shared for obj in objects),
                 )
 
 
@@ -116,29 +133,31 @@ def _is_bootstrapped(repo: Repository, group: str) -> bool:
 def _is_in_bootstrap(repo: Repository, group: str) -> bool:
     def lines() -> list[str]:
         names = (
-            each for each in repo.files.names if "bootstrap" in each.lower() and not each.endswith(".md")
+            file for file in repo.files.names if "bootstrap" in file.lower() and not file.endswith(".md")
         )
-        texts = (repo.files.begin(each, limits.LARGEST_SOURCE) for each in names)
+        texts = (repo.files.begin(file, limits.LARGEST_SOURCE) for file in names)
         return [line for text in texts for line in text.splitlines() if "https://" in line and ".y" in line]
 
     return any(group in line or PROJECTS.get(group, group) in line for line in repo.once("bootstrap", lines))
 
 
-def _has_unseen_bootstrap(repo: Repository, earlier: set[str]) -> bool:
+def _has_unseen_bootstrap(repo: Repository, preinstalled: set[str]) -> bool:
     """Whether the bootstrap is outside the repository: Flux Operator is used, but no file installs it first."""
     is_by_operator = any(_charts.name_of(release) == _OPERATOR for release in repo.releases)
-    return is_by_operator and _OPERATOR not in earlier and not any(_mentions.installing(repo, _OPERATOR))
+    return is_by_operator and _OPERATOR not in preinstalled and not any(_mentions.installing(repo, _OPERATOR))
 
 
 def _children(cluster: Cluster, keys: frozenset[_graph.Key]) -> Iterator[_graph.Key]:
-    return (each.key for each in cluster.kustomizations if _graph.of_renderer(each.object.renderer) in keys)
+    return (
+        child.key for child in cluster.kustomizations if _graph.of_renderer(child.object.renderer) in keys
+    )
 
 
-def _is_blind(repo: Repository, keys: set[_graph.Key], group: str) -> bool:
+def _may_have_unread_crds(repo: Repository, keys: set[_graph.Key], group: str) -> bool:
     """Whether one of these Kustomizations has unreadable input that may define the API group."""
     return any(
-        _graph.of_renderer(each.renderer) in keys and _unseen.may_define(each, _unseen.DEFINITION, group)
-        for each in repo.unread
+        _graph.of_renderer(unread.renderer) in keys and _unseen.may_define(unread, _unseen.DEFINITION, group)
+        for unread in repo.unread
     )
 
 
@@ -162,25 +181,25 @@ class _Provider:
         return self.key in before.get(user, ()) or (self.staged and self.key in (user, *above))
 
 
-def _providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dict[str, list[_Provider]]:
-    found: dict[str, list[_Provider]] = defaultdict(list)
-    for one in cluster.kinds("CustomResourceDefinition"):
-        key = _graph.of_renderer(one.renderer)
-        found[str(one.get("spec", "group"))].append(_Provider(key, str(one), staged=True))
+def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dict[str, list[_Provider]]:
+    providers: dict[str, list[_Provider]] = defaultdict(list)
+    for obj in cluster.kinds("CustomResourceDefinition"):
+        key = _graph.of_renderer(obj.renderer)
+        providers[str(obj.get("spec", "group"))].append(_Provider(key, str(obj), staged=True))
     for release in repo.releases_in(cluster):
         key = _graph.of_renderer(release.object.renderer)
-        own = (one for one in release.rendered or () if one.kind == "CustomResourceDefinition")
-        sure = {*_charts.groups(release), *(str(one.get("spec", "group")) for one in own)}
+        crds = (obj for obj in release.rendered or () if obj.kind == "CustomResourceDefinition")
+        sure = {*_charts.groups(release), *(str(obj.get("spec", "group")) for obj in crds)}
         for group in sure | _charts.defined(_charts.name_of(release), groups):
-            found[group].append(_Provider(key, str(release), staged=False, sure=group in sure))
-    return found
+            providers[group].append(_Provider(key, str(release), staged=False, sure=group in sure))
+    return providers
 
 
-def _used(cluster: Cluster) -> Mapping[tuple[str, str], list[Object]]:
+def _group_custom_resources(cluster: Cluster) -> Mapping[tuple[str, str], list[Object]]:
     used: dict[tuple[str, str], list[Object]] = defaultdict(list)
-    for one in cluster.objects:
-        if one.group not in (*BUILTIN, *OF_KUBERNETES, *OF_THE_CLUSTER) and not one.group.endswith(OF_FLUX):
-            used[one.renderer, one.group].append(one)
+    for obj in cluster.objects:
+        if obj.group not in (*BUILTIN, *OF_KUBERNETES, *OF_THE_CLUSTER) and not obj.group.endswith(OF_FLUX):
+            used[obj.renderer, obj.group].append(obj)
     return used
 
 

@@ -19,85 +19,97 @@ Key = tuple[str, str]
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report missing dependencies and cycles among Kustomizations, HelmReleases and Terraform objects."""
     for cluster in repo.clusters:
-        yield from _kustomizations(repo, cluster)
+        yield from _check_kustomizations(repo, cluster)
         for kind in WITH_DEPENDENCIES:
-            yield from _others(repo, cluster, kind)
+            yield from _check_kind(repo, cluster, kind)
 
 
-def _kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violation | Unsure]:
+def _check_kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violation | Unsure]:
     known = _graph.by_key(cluster)
     edges: dict[Key, list[tuple[Key, Place]]] = {}
-    for key, one in known.items():
-        found = [((other.namespace, other.name), other.place) for other in one.depends_on]
-        edges.setdefault(key, []).extend(each for each in found if each[0] in known)
-        for (namespace, name), place in found:
+    for key, kustomization in known.items():
+        dependencies = [
+            ((dependency.namespace, dependency.name), dependency.place)
+            for dependency in kustomization.depends_on
+        ]
+        edges.setdefault(key, []).extend(edge for edge in dependencies if edge[0] in known)
+        for (namespace, name), place in dependencies:
             if (namespace, name) not in known:
-                yield _missing(repo, cluster, place, str(one), "Kustomization", f"{namespace}/{name}")
+                yield _report_missing(
+                    repo, cluster, place, str(kustomization), "Kustomization", f"{namespace}/{name}"
+                )
         # A parent that waits is not ready before its children are.
-        for above in _graph.ancestors(cluster, one):
-            if above.wait:
-                edges.setdefault(above.key, []).append((key, above.object.at("spec", "wait")))
-    yield from _cycles("Kustomization", edges)
+        for ancestor in _graph.ancestors(cluster, kustomization):
+            if ancestor.wait:
+                edges.setdefault(ancestor.key, []).append((key, ancestor.object.at("spec", "wait")))
+    yield from _find_cycles("Kustomization", edges)
 
 
-def _others(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Violation | Unsure]:
+def _check_kind(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Violation | Unsure]:
     known = {
-        (one.namespace, one.name): one for one in cluster.kinds(kind) if one.group == WITH_DEPENDENCIES[kind]
+        (obj.namespace, obj.name): obj for obj in cluster.kinds(kind) if obj.group == WITH_DEPENDENCIES[kind]
     }
     edges: dict[Key, list[tuple[Key, Place]]] = {key: [] for key in known}
-    for key, one in known.items():
-        for other, place in _dependencies(one):
-            if other in known:
-                edges[key].append((other, place))
+    for key, obj in known.items():
+        for dependency, place in _dependencies(obj):
+            if dependency in known:
+                edges[key].append((dependency, place))
             else:
-                yield _missing(repo, cluster, place, str(one), kind, "/".join(other))
-    yield from _cycles(kind, edges)
+                yield _report_missing(repo, cluster, place, str(obj), kind, "/".join(dependency))
+    yield from _find_cycles(kind, edges)
 
 
-def _dependencies(one: Object) -> Iterator[tuple[Key, Place]]:
-    for number, other in enumerate(maps(one.get("spec", "dependsOn", default=[]))):
-        key = str(other.get("namespace") or one.namespace), str(other.get("name", ""))
+def _dependencies(obj: Object) -> Iterator[tuple[Key, Place]]:
+    for number, dependency in enumerate(maps(obj.get("spec", "dependsOn", default=[]))):
+        key = str(dependency.get("namespace") or obj.namespace), str(dependency.get("name", ""))
         if "${" not in "".join(key):
-            yield key, one.at("spec", "dependsOn", number)
+            yield key, obj.at("spec", "dependsOn", number)
 
 
-def _missing(
-    repo: Repository, cluster: Cluster, place: Place, one: str, kind: str, other: str
+def _report_missing(
+    repo: Repository, cluster: Cluster, place: Place, dependent: str, kind: str, dependency: str
 ) -> Violation | Unsure:
-    name = other.partition("/")[2]
-    if "${" in other or (
-        cluster.guessed and any((each.kind, each.name) == (kind, name) for each in repo.written)
+    name = dependency.partition("/")[2]
+    if "${" in dependency or (
+        cluster.guessed and any((obj.kind, obj.name) == (kind, name) for obj in repo.written)
     ):
         return Unsure(
-            place, one, f"whether the cluster of {cluster.name} has the {kind} {other}", cause=other
+            place,
+            dependent,
+            f"whether the cluster of {cluster.name} has the {kind} {dependency}",
+            cause=dependency,
         )
     violation = Violation(
         place,
-        one,
-        f"it depends on {other}, and there is no {kind} of that name in this cluster",
+        dependent,
+        f"it depends on {dependency}, and there is no {kind} of that name in this cluster",
         f"the name of a {kind} that is applied",
         "missing",
-        cause=f"{kind} {other}",
+        cause=f"{kind} {dependency}",
     )
     return _unseen.unless_source_unread(repo, violation, kind, name)
 
 
-def _cycles(kind: str, edges: Mapping[Key, list[tuple[Key, Place]]]) -> Iterator[Violation]:
+def _find_cycles(kind: str, edges: Mapping[Key, list[tuple[Key, Place]]]) -> Iterator[Violation]:
     """Report one violation for each back edge in a depth-first search."""
-    done: set[Key] = set()
+    visited: set[Key] = set()
     for start in edges:
-        yield from _walk(kind, edges, start, (), done)
+        yield from _walk(kind, edges, start, (), visited)
 
 
 def _walk(
-    kind: str, edges: Mapping[Key, list[tuple[Key, Place]]], key: Key, path: tuple[Key, ...], done: set[Key]
+    kind: str,
+    edges: Mapping[Key, list[tuple[Key, Place]]],
+    key: Key,
+    path: tuple[Key, ...],
+    visited: set[Key],
 ) -> Iterator[Violation]:
-    if key in done:
+    if key in visited:
         return
-    for other, place in edges.get(key, ()):
-        if other == key or other in path:
-            way = [*path[path.index(other) :], key] if other in path else [key]
-            names = " → ".join("/".join(each) for each in (*way, other))
+    for dependency, place in edges.get(key, ()):
+        if dependency == key or dependency in path:
+            cycle = [*path[path.index(dependency) :], key] if dependency in path else [key]
+            names = " → ".join("/".join(node) for node in (*cycle, dependency))
             yield Violation(
                 place,
                 f"{kind} {'/'.join(key)}",
@@ -106,8 +118,8 @@ def _walk(
                 "cycle",
             )
         else:
-            yield from _walk(kind, edges, other, (*path, key), done)
-    done.add(key)
+            yield from _walk(kind, edges, dependency, (*path, key), visited)
+    visited.add(key)
 
 
 DECISION = Decision(

@@ -18,33 +18,35 @@ def check(repo: Repository) -> Iterator[Violation]:
     Other unknown addresses may belong to other networks.
     """
     networks = configured(repo)
-    known = sorted({each.network_address for each in networks if each.prefixlen == each.max_prefixlen})
-    hosts = {_host(each): each for each in known if each.is_private and each.packed[2]}
+    known = sorted(
+        {network.network_address for network in networks if network.prefixlen == network.max_prefixlen}
+    )
+    hosts = {_host_octets(host): host for host in known if host.is_private and host.packed[2]}
     for text in _documents.current(repo):
         for line in _documents.lines(text):
             for address in dict.fromkeys(_words.addresses(line.text)):
-                like = hosts.get(_host(address))
+                current_address = hosts.get(_host_octets(address))
                 if (
-                    like
-                    and address != like
-                    and not any(address in each for each in networks)
-                    and _is_ours(address, like)
+                    current_address
+                    and address != current_address
+                    and not any(address in network for network in networks)
+                    and _is_same_private_range(address, current_address)
                 ):
                     yield Violation(
                         Place(text.file, line.number),
                         f"address {address}",
-                        f"it is nowhere in the configuration, where {like} is",
-                        str(like),
+                        f"it is nowhere in the configuration, where {current_address} is",
+                        str(current_address),
                     )
 
 
-def _host(address: IPv4Address) -> tuple[int, int, int]:
+def _host_octets(address: IPv4Address) -> tuple[int, int, int]:
     """Return the octets that stay the same when a /16 is renumbered: the first and the last two."""
     return address.packed[0], address.packed[2], address.packed[3]
 
 
-def _is_ours(address: IPv4Address, like: IPv4Address) -> bool:
-    return address.is_private and not address.is_loopback and address.packed[0] == like.packed[0]
+def _is_same_private_range(address: IPv4Address, current_address: IPv4Address) -> bool:
+    return address.is_private and not address.is_loopback and address.packed[0] == current_address.packed[0]
 
 
 DECISION = Decision(

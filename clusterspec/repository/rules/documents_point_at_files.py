@@ -23,39 +23,41 @@ def check(repo: Repository) -> Iterator[Violation]:
     names = set(repo.files.names)
     folders = {parent for name in names for parent in _parents(name)}
     for text in _documents.current(repo):
-        here = posixpath.dirname(text.file)
+        document_folder = posixpath.dirname(text.file)
         for line in _documents.lines(text):
-            for said, wanted in _pointed(line, here, folders):
-                known = names & _alternatives(wanted, said, text.file) or wanted in folders
-                if not known and not (repo.root / wanted).exists():
-                    like = next((each for each in sorted(names) if each.lower() == wanted.lower()), "")
-                    hint = f"; there is {like}" if like else ""
+            for link_text, target in _extract_links(line, document_folder, folders):
+                known = names & _candidate_files(target, link_text, text.file) or target in folders
+                if not known and not (repo.root / target).exists():
+                    similar = next(
+                        (candidate for candidate in sorted(names) if candidate.lower() == target.lower()), ""
+                    )
+                    hint = f"; there is {similar}" if similar else ""
                     place = Place(text.file, line.number)
-                    found = f"{wanted} does not exist{hint}"
-                    yield Violation(place, f"link to {said}", found, like or "a file that exists")
+                    message = f"{target} does not exist{hint}"
+                    yield Violation(place, f"link to {link_text}", message, similar or "a file that exists")
 
 
-def _pointed(line: Line, here: str, folders: set[str]) -> Iterator[tuple[str, str]]:
+def _extract_links(line: Line, document_folder: str, folders: set[str]) -> Iterator[tuple[str, str]]:
     """Yield each link in a line, as written and as a path from the repository root."""
     for link in () if line.fenced else LINK.findall(re.sub(r"`[^`]*`", "", line.text)):
         path = unquote(link.partition("#")[0].partition("?")[0])
         if not path or re.match(r"[a-z][a-z0-9+.-]*:|/|\{|<|\$", path, re.IGNORECASE):
             continue  # An external link, or an absolute path on a generated site.
-        wanted = posixpath.normpath(posixpath.join(here, path))
-        if not wanted.startswith(".."):
-            yield link, wanted
+        target = posixpath.normpath(posixpath.join(document_folder, path))
+        if not target.startswith(".."):
+            yield link, target
     for path in () if line.fenced else QUOTED.findall(line.text):
-        wanted = posixpath.normpath(path)
+        target = posixpath.normpath(path)
         # Require a top-level folder of this repository; other paths may be on another machine.
-        if wanted.partition("/")[0] in folders:
-            yield path, wanted
+        if target.partition("/")[0] in folders:
+            yield path, target
 
 
-def _alternatives(wanted: str, said: str, file: str) -> set[str]:
+def _candidate_files(target: str, link_text: str, file: str) -> set[str]:
     """Return the files that a link may refer to, including pages of a generated documentation site."""
-    page = posixpath.normpath(posixpath.join(posixpath.splitext(file)[0], said.partition("#")[0]))
+    page = posixpath.normpath(posixpath.join(posixpath.splitext(file)[0], link_text.partition("#")[0]))
     ends = ("", ".md", "/index.md", "/README.md", "/_index.md")
-    return {wanted, *(f"{path}{end}" for path in (wanted, page) for end in ends)}
+    return {target, *(f"{path}{end}" for path in (target, page) for end in ends)}
 
 
 def _parents(name: str) -> Iterator[str]:

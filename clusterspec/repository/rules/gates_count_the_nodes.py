@@ -17,56 +17,56 @@ WORKERS = re.compile(r"worker.*count|num_worker")
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report gates whose expected node count differs from the configured count."""
-    made = _made(repo)
-    for place, count in _gates(repo):
-        if made is None:
+    configured_count = _count_configured_nodes(repo)
+    for place, count in _find_count_gates(repo):
+        if configured_count is None:
             yield Unsure(
                 place, "gate for the nodes", f"it counts {count}, and how many are made is not literal"
             )
-        elif count != made:
+        elif count != configured_count:
             yield Violation(
                 place,
                 "gate for the nodes",
-                f"it waits for {count} nodes, and {made} are made",
-                f"a count of {made}, preferably read from a Terraform output",
+                f"it waits for {count} nodes, and {configured_count} are made",
+                f"a count of {configured_count}, preferably read from a Terraform output",
             )
 
 
-def _gates(repo: Repository) -> Iterator[tuple[Place, int]]:
+def _find_count_gates(repo: Repository) -> Iterator[tuple[Place, int]]:
     for script in repo.scripts:
         for number, line in enumerate(script.text.splitlines()):
-            if not line.lstrip().startswith("#") and (found := COUNT.search(line)):
-                yield Place(script.place.file, script.place.line + number), int(found[1])
+            if not line.lstrip().startswith("#") and (match := COUNT.search(line)):
+                yield Place(script.place.file, script.place.line + number), int(match[1])
 
 
-def _made(repo: Repository) -> int | None:
+def _count_configured_nodes(repo: Repository) -> int | None:
     """How many nodes there will be: from the layers' variables, or from the nodes of a Talos configuration."""
     for layer in _layers.layers(repo):
-        own = _counts(layer)
-        if own:
-            return sum(own.values())
+        counts = _count_by_role(layer)
+        if counts:
+            return sum(counts.values())
     for document in repo.documents:
         if get(document.body, "clusterName") and (nodes := list(maps(get(document.body, "nodes")))):
             return len(nodes)
     return None
 
 
-def _counts(layer: _layers.Layer) -> dict[str, int]:
+def _count_by_role(layer: _layers.Layer) -> dict[str, int]:
     """Return the node count per role, from a layer's module arguments or variable defaults."""
-    found: dict[str, int] = {}
+    counts: dict[str, int] = {}
     for block in layer.blocks:
-        given = dict(block.body) if block.kind == "module" else {}
+        arguments = dict(block.body) if block.kind == "module" else {}
         if block.kind == "variable" and block.labels:
-            given = {block.labels[0]: block.body.get("default")}
-        for name, value in given.items():
+            arguments = {block.labels[0]: block.body.get("default")}
+        for name, value in arguments.items():
             kind = "controllers" if CONTROLLERS.search(name) else "workers" if WORKERS.search(name) else ""
             if kind and isinstance(value, int) and not isinstance(value, Expression):
-                found.setdefault(kind, value)
-    return found if len(found) == 2 else {}  # noqa: PLR2004 - controllers and workers
+                counts.setdefault(kind, value)
+    return counts if len(counts) == 2 else {}  # noqa: PLR2004 - controllers and workers
 
 
-def _applies(repo: Repository) -> str:
-    return "" if any(True for _ in _gates(repo)) else "no script here counts nodes"
+def _skip_reason(repo: Repository) -> str:
+    return "" if any(True for _ in _find_count_gates(repo)) else "no script here counts nodes"
 
 
 DECISION = Decision(
@@ -75,6 +75,6 @@ DECISION = Decision(
     signs=r"(?i)node",
     incident="node-count-mismatch",
     reads=("hcl", "shell"),
-    applies=_applies,
+    applies=_skip_reason,
     check=check,
 )

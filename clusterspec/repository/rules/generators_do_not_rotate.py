@@ -19,20 +19,25 @@ SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnc
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report ExternalSecrets that regenerate a random value more often than once a year."""
-    for one in _secrets.external(repo):
-        spec = _secrets.spec_path(one)
-        random = [use for use in _secrets.generators(one) if use.kind in RANDOM]
-        if not random or one.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
+    for secret in _secrets.external(repo):
+        spec = _secrets.spec_path(secret)
+        random = [use for use in _secrets.generators(secret) if use.kind in RANDOM]
+        if not random or secret.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
             continue
-        given = one.get(*spec, "refreshInterval")
-        interval = DEFAULT if given is None else 0.0 if str(given) == "0" else parse_go(str(given))
-        place = one.at(*spec, "refreshInterval")
+        configured = secret.get(*spec, "refreshInterval")
+        interval = (
+            DEFAULT if configured is None else 0.0 if str(configured) == "0" else parse_go(str(configured))
+        )
+        place = secret.at(*spec, "refreshInterval")
         if interval is None:
-            yield Unsure(place, str(one), f"how long {given} is")
+            yield Unsure(place, str(secret), f"how long {configured} is")
         elif 0 < interval < YEAR:
-            said = f"every {given}" if given else "every hour, which is the default"
+            frequency = f"every {configured}" if configured else "every hour, which is the default"
             yield Violation(
-                place, str(one), f"{random[0].kind} {random[0].name} makes a new value {said}", SATISFIES
+                place,
+                str(secret),
+                f"{random[0].kind} {random[0].name} makes a new value {frequency}",
+                SATISFIES,
             )
 
 

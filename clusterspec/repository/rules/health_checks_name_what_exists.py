@@ -22,103 +22,115 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report health checks on objects that do not exist, or that are created only after the check."""
     for cluster in repo.clusters:
         before = _graph.before(cluster)
-        for one in cluster.kustomizations:
-            for checked in one.health_checks:
-                if "${" not in checked.namespace + checked.name:
+        for kustomization in cluster.kustomizations:
+            for target in kustomization.health_checks:
+                if "${" not in target.namespace + target.name:
                     # Flux ignores healthChecks when `wait: true` is set.
-                    violations = _check(repo, cluster, one, checked, before)
+                    violations = _check_target(repo, cluster, kustomization, target, before)
                     yield from (
-                        replace(violation, minor=violation.minor or one.wait) for violation in violations
+                        replace(violation, minor=violation.minor or kustomization.wait)
+                        for violation in violations
                     )
 
 
-def _check(
+def _check_target(
     repo: Repository,
     cluster: Cluster,
-    one: FluxKustomization,
-    checked: Reference,
+    kustomization: FluxKustomization,
+    target: Reference,
     before: Mapping[_graph.Key, frozenset[_graph.Key]],
 ) -> Iterator[Violation | Unsure]:
-    owners = {_graph.of_renderer(each.renderer) for each in cluster.objects if _is(each, checked)}
+    owners = {_graph.of_renderer(obj.renderer) for obj in cluster.objects if _matches_target(obj, target)}
     unknown: list[HelmRelease] = []
     for release in repo.releases_in(cluster):
-        made = _made_by(release, checked)
-        if made:
+        is_created = _is_created_by(release, target)
+        if is_created:
             owners.add(_graph.of_renderer(release.object.renderer))
-        elif made is None:
+        elif is_created is None:
             unknown.append(release)
-    in_time = {one.key, *before[one.key], *(each.key for each in _graph.ancestors(cluster, one))}
+    in_time = {
+        kustomization.key,
+        *before[kustomization.key],
+        *(ancestor.key for ancestor in _graph.ancestors(cluster, kustomization)),
+    }
     if owners & in_time:
         return
     if owners:
         late = "/".join(min(owners))
-        found = f"it checks {checked}, which {late} brings, and does not depend on {late}"
+        message = f"it checks {target}, which {late} brings, and does not depend on {late}"
         # The check passes once the other Kustomization is applied, unless that one depends on this one.
-        is_minor = not all(_graph.waits_for(cluster, before, owner, one.key) for owner in owners)
-        wanted = f"a dependency on {late}, or no such check"
-        yield Violation(checked.place, str(one), found, wanted, cause=f"{one} {late}", minor=is_minor)
-    elif unknown:
-        names = ", ".join(sorted({each.chart for each in unknown}))
-        yield Unsure(
-            checked.place, str(one), f"whether there will be a {checked}: not rendered here: {names}"
+        is_minor = not all(_graph.waits_for(cluster, before, owner, kustomization.key) for owner in owners)
+        expected = f"a dependency on {late}, or no such check"
+        yield Violation(
+            target.place,
+            str(kustomization),
+            message,
+            expected,
+            cause=f"{kustomization} {late}",
+            minor=is_minor,
         )
-    elif _by_operator(cluster, checked):
-        yield Unsure(checked.place, str(one), f"whether an operator makes the {checked}")
-    elif one.path is not None:
+    elif unknown:
+        names = ", ".join(sorted({candidate.chart for candidate in unknown}))
+        yield Unsure(
+            target.place, str(kustomization), f"whether there will be a {target}: not rendered here: {names}"
+        )
+    elif _may_come_from_operator(cluster, target):
+        yield Unsure(target.place, str(kustomization), f"whether an operator makes the {target}")
+    elif kustomization.path is not None:
         violation = Violation(
-            checked.place,
-            str(one),
-            f"it checks {checked}, and nothing makes that",
+            target.place,
+            str(kustomization),
+            f"it checks {target}, and nothing makes that",
             "the name of an object that this Kustomization or one of its dependencies creates",
         )
-        yield _unseen.unless_source_unread(repo, violation, checked.kind, checked.name)
+        yield _unseen.unless_source_unread(repo, violation, target.kind, target.name)
 
 
-def _is(each: Object, checked: Reference) -> bool:
-    group = checked.api_version.rpartition("/")[0]
-    if each.kind == checked.kind and (each.group == group or not checked.api_version):
-        scoped = each.namespace == checked.namespace or not each.namespace or each.kind.startswith("Cluster")
-        return each.name == checked.name and scoped
-    if checked.kind == "Secret" and each.kind in MAKES_SECRETS and each.namespace == checked.namespace:
-        names = {str(each.get("spec", *path, default="")) for path in (("target", "name"), ("secretName",))}
-        return checked.name in (names - {""} or {each.name})
+def _matches_target(obj: Object, target: Reference) -> bool:
+    group = target.api_version.rpartition("/")[0]
+    if obj.kind == target.kind and (obj.group == group or not target.api_version):
+        scoped = obj.namespace == target.namespace or not obj.namespace or obj.kind.startswith("Cluster")
+        return obj.name == target.name and scoped
+    if target.kind == "Secret" and obj.kind in MAKES_SECRETS and obj.namespace == target.namespace:
+        names = {str(obj.get("spec", *path, default="")) for path in (("target", "name"), ("secretName",))}
+        return target.name in (names - {""} or {obj.name})
     return False
 
 
-def _made_by(release: HelmRelease, checked: Reference) -> bool | None:  # noqa: PLR0911 - one for each kind
+def _is_created_by(release: HelmRelease, target: Reference) -> bool | None:  # noqa: PLR0911 - one for each kind
     """Whether a release creates the object; None if its chart is unknown."""
-    if release.rendered is not None and any(_is(each, checked) for each in release.rendered):
+    if release.rendered is not None and any(_matches_target(obj, target) for obj in release.rendered):
         return True
     if release.rendered is not None and not get(
         release.local and release.local.document.body, "dependencies"
     ):
         return False
     known = _charts.workloads(release)
-    if checked.kind == "CustomResourceDefinition":
+    if target.kind == "CustomResourceDefinition":
         defined = _charts.groups(release)
-        return checked.name.partition(".")[2] in defined if defined or known is not None else None
-    if release.namespace != checked.namespace:
+        return target.name.partition(".")[2] in defined if defined or known is not None else None
+    if release.namespace != target.namespace:
         return False
-    if checked.kind == "CephCluster" and _charts.name_of(release) == "rook-ceph-cluster":
-        return checked.name == (get(release.values, "clusterName") or release.namespace)
+    if target.kind == "CephCluster" and _charts.name_of(release) == "rook-ceph-cluster":
+        return target.name == (get(release.values, "clusterName") or release.namespace)
     if known is None:
         return None
-    if checked.api_version.rpartition("/")[0] not in BUILTIN:
+    if target.api_version.rpartition("/")[0] not in BUILTIN:
         return False
-    if checked.kind in WORKLOADS:
-        return (checked.kind, checked.name) in known
+    if target.kind in WORKLOADS:
+        return (target.kind, target.name) in known
     # A Service or Role often has the name of the workload; other names are unknown.
-    return True if checked.name in {name for _, name in known} else None
+    return True if target.name in {name for _, name in known} else None
 
 
-def _by_operator(cluster: Cluster, checked: Reference) -> bool:
+def _may_come_from_operator(cluster: Cluster, target: Reference) -> bool:
     """Whether the namespace has a custom resource, for which an operator may create the object."""
     return any(
-        each.namespace == checked.namespace
-        and each.group not in BUILTIN
-        and "fluxcd" not in each.group
-        and (checked.name.startswith(each.name) or checked.kind == "Secret")
-        for each in cluster.objects
+        obj.namespace == target.namespace
+        and obj.group not in BUILTIN
+        and "fluxcd" not in obj.group
+        and (target.name.startswith(obj.name) or target.kind == "Secret")
+        for obj in cluster.objects
     )
 
 
@@ -130,7 +142,11 @@ DECISION = Decision(
     incident="health-check-of-nothing",
     applies=lambda repo: (
         _graph.no_cluster(repo)
-        or ("" if any(member.health_checks for member in repo.kustomizations) else "there are no health checks")
+        or (
+            ""
+            if any(member.health_checks for member in repo.kustomizations)
+            else "there are no health checks"
+        )
     ),
     check=check,
 )

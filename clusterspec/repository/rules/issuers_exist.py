@@ -14,9 +14,9 @@ from clusterspec.repository.values import Object, walk
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report Certificates, annotations and Helm values that refer to an undefined issuer."""
-    for objects, releases in _clusters(repo):
+    for objects, releases in _group_by_cluster(repo):
         known = _issuers.among(objects)
-        names = ", ".join(sorted({str(each) for each in known.values()})) or "none"
+        names = ", ".join(sorted({str(issuer) for issuer in known.values()})) or "none"
         # A manifest without a namespace gets one when it is applied.
         anywhere = {(kind, name) for kind, _, name in known}
         for request in _issuers.requested(objects, releases):
@@ -29,35 +29,35 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 continue
             if PLACEHOLDER.search(request.name) or any("${" in name for _, name in anywhere):
                 yield Unsure(request.place, request.by, f"which issuer {request.name} will be", cause)
-            elif maker := _maker(repo, request.name):
+            elif maker := _find_creating_release(repo, request.name):
                 yield Unsure(request.place, request.by, f"whether {maker} makes the {cause}", cause)
             else:
-                said = f"it asks {cause}, and there is {names}"
-                wanted = "the name and kind of an issuer that is defined"
-                violation = Violation(request.place, request.by, said, wanted, cause=cause)
+                message = f"it asks {cause}, and there is {names}"
+                expected = "the name and kind of an issuer that is defined"
+                violation = Violation(request.place, request.by, message, expected, cause=cause)
                 yield _unseen.unless_source_unread(repo, violation, request.kind, request.name)
 
 
-def _clusters(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tuple[HelmRelease, ...]]]:
+def _group_by_cluster(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tuple[HelmRelease, ...]]]:
     """Yield the objects and releases of each cluster. Without reliable roots, assume a single cluster."""
-    if not repo.clusters or any(each.guessed for each in repo.clusters):
+    if not repo.clusters or any(candidate.guessed for candidate in repo.clusters):
         yield (*repo.objects, *repo.charted), repo.releases
         return
     for cluster in repo.clusters:
         releases = tuple(repo.releases_in(cluster))
-        yield (*cluster.objects, *(one for each in releases for one in each.rendered or ())), releases
+        yield (*cluster.objects, *(obj for release in releases for obj in release.rendered or ())), releases
 
 
-def _applies(repo: Repository) -> str:
-    found = _issuers.among((*repo.objects, *repo.charted))
-    return "" if found else "this repository deploys no cert-manager issuer"
+def _skip_reason(repo: Repository) -> str:
+    issuers = _issuers.among((*repo.objects, *repo.charted))
+    return "" if issuers else "this repository deploys no cert-manager issuer"
 
 
-def _maker(repo: Repository, name: str) -> str:
+def _find_creating_release(repo: Repository, name: str) -> str:
     """Return a release whose values mention an issuer with this name, and so may create it. Otherwise ""."""
     for release in repo.releases:
         for path, value in walk(release.values):
-            if value == name and any("issuers" in str(each).lower() for each in path):
+            if value == name and any("issuers" in str(key).lower() for key in path):
                 return str(release)
     return ""
 
@@ -66,6 +66,6 @@ DECISION = Decision(
     slug="issuers-exist",
     signs=r"issuerRef|cert-manager\.io/(?:cluster-)?issuer",
     incident="issuer-missing",
-    applies=_applies,
+    applies=_skip_reason,
     check=_parked.only_applied(check),
 )

@@ -11,16 +11,16 @@ from clusterspec.repository.rules import _graph
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report one-off objects that Flux would recreate, and so run again, without a new commit."""
-    for one in (each for cluster in repo.clusters for each in cluster.objects):
-        if (one.group, one.kind) == ("velero.io", "Restore"):
-            found = "every new cluster restores this backup again"
-            yield Violation(one.at("kind"), str(one), found, "a Restore that is created manually")
-        elif (one.group, one.kind) == ("batch", "Job") and one.get(
+    for obj in (applied for cluster in repo.clusters for applied in cluster.objects):
+        if (obj.group, obj.kind) == ("velero.io", "Restore"):
+            message = "every new cluster restores this backup again"
+            yield Violation(obj.at("kind"), str(obj), message, "a Restore that is created manually")
+        elif (obj.group, obj.kind) == ("batch", "Job") and obj.get(
             "spec", "ttlSecondsAfterFinished"
         ) is not None:
-            found = "Kubernetes deletes the finished Job, and Flux creates it again"
+            message = "Kubernetes deletes the finished Job, and Flux creates it again"
             yield Violation(
-                one.at("spec", "ttlSecondsAfterFinished"), str(one), found, "no TTL, or a CronJob"
+                obj.at("spec", "ttlSecondsAfterFinished"), str(obj), message, "no TTL, or a CronJob"
             )
 
 

@@ -15,25 +15,34 @@ from clusterspec.repository.values import Place, Unread
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report Flux Kustomizations that no cluster applies."""
-    for one in repo.kustomizations:
+    for kustomization in repo.kustomizations:
         # A Kustomization without a sourceRef is a patch.
-        if one.rooted or one.source is None or NOT_APPLIED.search(one.object.file):
+        if (
+            kustomization.rooted
+            or kustomization.source is None
+            or NOT_APPLIED.search(kustomization.object.file)
+        ):
             continue
-        if _parked.is_parked(repo, one.object.file):
+        if _parked.is_parked(repo, kustomization.object.file):
             continue
-        if folder := _of_another_cluster(repo, one):
-            why = f"what points to {folder}, which lies beside the folder of a cluster"
-            yield Unsure(Place(folder), f"cluster {folder}", why)
-        elif unread := next((each for each in repo.unread if _may_include(each)), None):
-            why = f"whether what is unread at {unread.place.file} includes it"
-            yield Unsure(one.object.at("metadata", "name"), str(one), why, cause=unread.place.file)
+        if folder := _find_unrooted_cluster(repo, kustomization):
+            reason = f"what points to {folder}, which lies beside the folder of a cluster"
+            yield Unsure(Place(folder), f"cluster {folder}", reason)
+        elif unread := next((candidate for candidate in repo.unread if _may_include(candidate)), None):
+            reason = f"whether what is unread at {unread.place.file} includes it"
+            yield Unsure(
+                kustomization.object.at("metadata", "name"),
+                str(kustomization),
+                reason,
+                cause=unread.place.file,
+            )
         else:
             yield Violation(
-                one.object.at("metadata", "name"),
-                str(one),
+                kustomization.object.at("metadata", "name"),
+                str(kustomization),
                 "nothing that is applied includes this file",
                 "this file listed in the resources of an applied kustomization, or deleted",
-                cause=one.object.file,
+                cause=kustomization.object.file,
                 habit="unlisted",
             )
 
@@ -43,15 +52,15 @@ def _may_include(unread: Unread) -> bool:
     return bool(unread.renderer) and not unread.elsewhere and (unread.text is None or FLUX in unread.text)
 
 
-def _of_another_cluster(repo: Repository, one: FluxKustomization) -> str:
+def _find_unrooted_cluster(repo: Repository, kustomization: FluxKustomization) -> str:
     """Return the Kustomization's cluster folder if that cluster's root is not in the repository, else ""."""
-    known = [PurePosixPath(each.root.path) for each in repo.clusters if each.root.path]
-    file = PurePosixPath(one.object.file)
-    for root in known:
-        beside = root.parent != PurePosixPath() and file.is_relative_to(root.parent)
-        if beside and not file.is_relative_to(root):
+    roots = [PurePosixPath(cluster.root.path) for cluster in repo.clusters if cluster.root.path]
+    file = PurePosixPath(kustomization.object.file)
+    for root in roots:
+        is_sibling = root.parent != PurePosixPath() and file.is_relative_to(root.parent)
+        if is_sibling and not file.is_relative_to(root):
             folder = str(PurePosixPath(*file.parts[: len(root.parts)]))
-            if not any(each.file.startswith(f"{folder}/") for each in repo.objects):
+            if not any(obj.file.startswith(f"{folder}/") for obj in repo.objects):
                 return folder
     return ""
 

@@ -23,16 +23,22 @@ _LAYER = re.compile(r"\.\./(\d\d)-[a-z0-9-]+")
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report providers that need a later layer, and paths that point into a later layer."""
-    found = layers(repo)
-    gitops = min((each.number for each in found if _makes(each, gitops=True)), default=None)
-    cluster = min((each.number for each in found if _makes(each, gitops=False)), default=None)
-    for layer in found:
+    all_layers = layers(repo)
+    gitops = min(
+        (candidate.number for candidate in all_layers if _is_bootstrap_layer(candidate, gitops=True)),
+        default=None,
+    )
+    cluster = min(
+        (candidate.number for candidate in all_layers if _is_bootstrap_layer(candidate, gitops=False)),
+        default=None,
+    )
+    for layer in all_layers:
         for block in layer.blocks:
-            yield from _providers(layer, block, gitops, cluster)
-            yield from _paths(layer, block)
+            yield from _check_providers(layer, block, gitops, cluster)
+            yield from _check_paths(layer, block)
 
 
-def _makes(layer: Layer, *, gitops: bool) -> bool:
+def _is_bootstrap_layer(layer: Layer, *, gitops: bool) -> bool:
     for block in layer.blocks:
         if block.kind != "resource" or not block.labels:
             continue
@@ -46,7 +52,9 @@ def _makes(layer: Layer, *, gitops: bool) -> bool:
     return False
 
 
-def _providers(layer: Layer, block: Block, gitops: int | None, cluster: int | None) -> Iterator[Violation]:
+def _check_providers(
+    layer: Layer, block: Block, gitops: int | None, cluster: int | None
+) -> Iterator[Violation]:
     if block.kind != "terraform":
         return
     for required in block.inner("required_providers"):
@@ -56,25 +64,27 @@ def _providers(layer: Layer, block: Block, gitops: int | None, cluster: int | No
                 layer.number <= later if name in OF_SERVICES else layer.number < later
             )
             if too_early:
-                what = "a service that GitOps brings" if name in OF_SERVICES else "the cluster's own API"
+                description = (
+                    "a service that GitOps brings" if name in OF_SERVICES else "the cluster's own API"
+                )
                 yield Violation(
                     required.at(name),
                     f"layer {layer.name}",
-                    f"it requires the provider {name} ({what}), which layer {later:02} makes possible",
+                    f"it requires the provider {name} ({description}), which layer {later:02} makes possible",
                     f"provider {name} and its resources moved to a layer after {later:02}",
                 )
 
 
-def _paths(layer: Layer, block: Block) -> Iterator[Violation]:
+def _check_paths(layer: Layer, block: Block) -> Iterator[Violation]:
     if not PurePosixPath(block.file).is_relative_to(layer.folder):
         return
-    for each in all_blocks((block,)):
-        for path, text in strings(each.body):
+    for nested in all_blocks((block,)):
+        for path, text in strings(nested.body):
             for number in _LAYER.findall(text):
                 if int(number) > layer.number:
-                    found = f"it reads {text.strip()[:80]} of a layer that comes later"
+                    message = f"it reads {text.strip()[:80]} of a layer that comes later"
                     yield Violation(
-                        each.at(*path), f"layer {layer.name}", found, "only paths into layers below"
+                        nested.at(*path), f"layer {layer.name}", message, "only paths into layers below"
                     )
 
 

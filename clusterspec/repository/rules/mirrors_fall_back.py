@@ -22,26 +22,30 @@ def check(repo: Repository) -> Iterator[Violation]:
     Talos, like containerd, falls back to the upstream registry unless ``skipFallback`` is set.
     """
     for registry, mirror, place in mirrors(repo):
-        endpoints = [str(get(each, "url", default=each)) for each in rows(mirror.get("endpoints"))]
-        hosts = {urlsplit(each).hostname for each in endpoints}
+        endpoints = [
+            str(get(endpoint, "url", default=endpoint)) for endpoint in rows(mirror.get("endpoints"))
+        ]
+        hosts = {urlsplit(endpoint).hostname for endpoint in endpoints}
         upstream = hosts & set(UPSTREAMS.get(registry, (registry,)))
         if mirror.get("skipFallback") is True and not upstream and len(hosts) < 2:  # noqa: PLR2004 - no second host
-            said = (
+            message = (
                 f"{registry} is mirrored by {', '.join(endpoints) or 'nothing'} only, and skipFallback is set"
             )
-            yield Violation(place, f"mirror of {registry}", said, "the registry itself as the last endpoint")
+            yield Violation(
+                place, f"mirror of {registry}", message, "the registry itself as the last endpoint"
+            )
 
 
 def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
     """The mirrored registries, each with its configuration and its place."""
-    for at, path, value in _machines.values(repo):
-        given = table(value)
+    for locate, path, value in _machines.values(repo):
+        fields = table(value)
         if path and path[-1] == "mirrors":
-            for registry, mirror in given.items():
+            for registry, mirror in fields.items():
                 if get(mirror, "endpoints"):
-                    yield registry, table(mirror), at(*path, registry)
-        elif given.get("kind") == "RegistryMirrorConfig":
-            yield str(given.get("name")), given, at(*path)
+                    yield registry, table(mirror), locate(*path, registry)
+        elif fields.get("kind") == "RegistryMirrorConfig":
+            yield str(fields.get("name")), fields, locate(*path)
 
 
 DECISION = Decision(

@@ -22,17 +22,17 @@ def check(repo: Repository) -> Iterator[Violation]:
             yield Violation(
                 release.object.at("spec"), str(release), f"it installs the chart {name}", SATISFIES
             )
-    for one in {each.at(): each for each in (*repo.objects, *repo.written)}.values():
-        provisioner = str(one.get("provisioner", default=""))
-        if one.kind == "StorageClass" and PROVISIONERS.search(provisioner):
-            yield Violation(one.at("provisioner"), str(one), f"its provisioner is {provisioner}", SATISFIES)
+    for obj in {manifest.at(): manifest for manifest in (*repo.objects, *repo.written)}.values():
+        provisioner = str(obj.get("provisioner", default=""))
+        if obj.kind == "StorageClass" and PROVISIONERS.search(provisioner):
+            yield Violation(obj.at("provisioner"), str(obj), f"its provisioner is {provisioner}", SATISFIES)
     for document in repo.documents:
         if "crd" in document.file.rpartition("/")[2].lower():
             continue  # A helmfile that only extracts CRDs from the charts.
         for key in ("dependencies", "releases"):
-            for number, each in enumerate(maps(get(document.body, key))):
-                name = _charts.base(str(each.get("chart") or each.get("name") or ""))
-                if CHARTS.match(name) and (each.get("chart") or each.get("repository")):
+            for number, entry in enumerate(maps(get(document.body, key))):
+                name = _charts.base(str(entry.get("chart") or entry.get("name") or ""))
+                if CHARTS.match(name) and (entry.get("chart") or entry.get("repository")):
                     yield Violation(
                         document.at(key, number), document.file, f"it installs the chart {name}", SATISFIES
                     )

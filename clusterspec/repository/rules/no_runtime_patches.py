@@ -23,9 +23,9 @@ def check(repo: Repository) -> Iterator[Violation]:
     for script in repo.scripts:
         for command in script.commands:
             if command.name == "talosctl" and "patch" in command.words:
-                what = " ".join(command.words[command.words.index("patch") :][:2])
-                found = f"it runs talosctl {what}"
-                yield Violation(command.place, f"script {script.place.file}", found, SATISFIES)
+                subcommand = " ".join(command.words[command.words.index("patch") :][:2])
+                message = f"it runs talosctl {subcommand}"
+                yield Violation(command.place, f"script {script.place.file}", message, SATISFIES)
 
 
 DECISION = Decision(

@@ -18,24 +18,24 @@ SATISFIES = "ReadWriteOnce, or a StorageClass that supports sharing, such as NFS
 def check(repo: Repository) -> Iterator[Violation]:
     """Report ReadWriteMany PVCs whose StorageClass does not support that access mode."""
     for claim in _claims.claims(repo):
-        wanted = [each for each in claim.modes if each in {"ReadWriteMany", "RWX"}]
-        if wanted and not _can_share(repo, claim):
-            said = f"the class {claim.class_name}" if claim.class_name else "the default class"
-            what = f"the claim {claim.name} asks for {wanted[0]} of {said}"
-            yield Violation(claim.modes_place, claim.owner, what, SATISFIES)
+        shared_modes = [mode for mode in claim.modes if mode in {"ReadWriteMany", "RWX"}]
+        if shared_modes and not _can_share(repo, claim):
+            class_description = f"the class {claim.class_name}" if claim.class_name else "the default class"
+            message = f"the claim {claim.name} asks for {shared_modes[0]} of {class_description}"
+            yield Violation(claim.modes_place, claim.owner, message, SATISFIES)
 
 
 def _can_share(repo: Repository, claim: Claim) -> bool:
     """Whether a PVC binds to a static PersistentVolume, or uses a shared filesystem StorageClass."""
-    volumes = [each for each in repo.written if each.kind == "PersistentVolume"]
+    volumes = [manifest for manifest in repo.written if manifest.kind == "PersistentVolume"]
     for volume in volumes:
         bound = volume.get("spec", "claimRef", "name") == claim.name or volume.name == claim.volume
-        same = claim.class_name and volume.get("spec", "storageClassName") == claim.class_name
-        if bound or same:
+        has_same_class = claim.class_name and volume.get("spec", "storageClassName") == claim.class_name
+        if bound or has_same_class:
             return True
-    for one in repo.written:
-        if one.kind == "StorageClass" and one.name == claim.class_name:
-            return bool(SHARING.search(str(one.get("provisioner"))))
+    for obj in repo.written:
+        if obj.kind == "StorageClass" and obj.name == claim.class_name:
+            return bool(SHARING.search(str(obj.get("provisioner"))))
     return bool(claim.class_name and SHARING.search(claim.class_name))
 
 

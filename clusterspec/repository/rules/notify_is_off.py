@@ -19,22 +19,22 @@ SATISFIES = "Native zones that rely on the SOA refresh interval instead of NOTIF
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report PowerDNS settings and zones that enable NOTIFY."""
-    for one in repo.objects:
-        kind = str(one.get("spec", "kind", default=""))
+    for obj in repo.objects:
+        kind = str(obj.get("spec", "kind", default=""))
         if (
-            one.kind in {"ClusterZone", "Zone"}
-            and "dns" in one.group
+            obj.kind in {"ClusterZone", "Zone"}
+            and "dns" in obj.group
             and kind in {"Master", "Primary", "Producer"}
         ):
             yield Violation(
-                one.at("spec", "kind"), str(one), f"its kind is {kind}, which sends NOTIFY", SATISFIES
+                obj.at("spec", "kind"), str(obj), f"its kind is {kind}, which sends NOTIFY", SATISFIES
             )
     for document in repo.documents:
-        if _is_of_server(repo, document):
-            yield from _settings(document)
+        if _is_server_config(repo, document):
+            yield from _check_settings(document)
 
 
-def _is_of_server(repo: Repository, document: Document) -> bool:
+def _is_server_config(repo: Repository, document: Document) -> bool:
     """Whether a document configures one of the servers: its objects, its release, its chart's values."""
     for server in _powerdns.servers(repo):
         local = server.release.local if server.release else None
@@ -53,18 +53,22 @@ def _is_of_server(repo: Repository, document: Document) -> bool:
     return False
 
 
-def _settings(document: Document) -> Iterator[Violation]:
-    for path, each in walk(document.body):
+def _check_settings(document: Document) -> Iterator[Violation]:
+    for path, entry in walk(document.body):
         place = Place(document.file, line(document.body, *path))
-        name, value = variable(path, each)
-        for setting, given in _said(name, value):
-            if (setting == "also-notify" and given) or given.lower() in ON:
+        name, value = variable(path, entry)
+        for setting, setting_value in _extract_notify_settings(name, value):
+            if (setting == "also-notify" and setting_value) or setting_value.lower() in ON:
                 yield Violation(
-                    place, f"{setting} in {document.file}", f"{setting} is {given}", SATISFIES, setting
+                    place,
+                    f"{setting} in {document.file}",
+                    f"{setting} is {setting_value}",
+                    SATISFIES,
+                    setting,
                 )
 
 
-def _said(name: str, value: Any) -> Iterator[tuple[str, str]]:
+def _extract_notify_settings(name: str, value: Any) -> Iterator[tuple[str, str]]:
     setting = name.lower().removeprefix("pdns_").replace("_", "-")
     if setting in {"also-notify", "master", "primary"} and isinstance(value, str | bool):
         yield setting, str(value)

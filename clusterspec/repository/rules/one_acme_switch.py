@@ -18,45 +18,51 @@ SATISFIES = "a single setting that selects the ACME environment for both issuers
 def check(repo: Repository) -> Iterator[Violation]:
     """Report clusters that mix staging and production certificates, or select the environment in several places."""
     for cluster in repo.clusters:
-        yield from _mixed(repo, cluster)
-        yield from _choices(cluster)
+        yield from _check_mixed_environments(repo, cluster)
+        yield from _check_selections(cluster)
 
 
-def _mixed(repo: Repository, cluster: Cluster) -> Iterator[Violation]:
-    known = _issuers.issuers(cluster)
-    asked: dict[str, list[tuple[_issuers.Request, Object]]] = {}
+def _check_mixed_environments(repo: Repository, cluster: Cluster) -> Iterator[Violation]:
+    issuers = _issuers.issuers(cluster)
+    requests: dict[str, list[tuple[_issuers.Request, Object]]] = {}
     for request in _issuers.requests(repo, cluster):
-        if (issuer := known.get(request.key)) and (environment := _issuers.environment(issuer)):
-            asked.setdefault(environment, []).append((request, issuer))
-    if len(asked) > 1:
-        fewer = min(asked, key=lambda each: len(asked[each]))
-        other = next(each for each in asked if each != fewer)
-        for request, issuer in asked[fewer]:
-            found = (
-                f"its certificate is from {issuer} ({fewer}), and {len(asked[other])} others are from {other}"
+        if (issuer := issuers.get(request.key)) and (environment := _issuers.environment(issuer)):
+            requests.setdefault(environment, []).append((request, issuer))
+    if len(requests) > 1:
+        minority = min(requests, key=lambda name: len(requests[name]))
+        majority = next(name for name in requests if name != minority)
+        for request, issuer in requests[minority]:
+            message = (
+                f"its certificate is from {issuer} ({minority}), and {len(requests[majority])} others are "
+                f"from {majority}"
             )
-            yield Violation(request.place, request.by, found, SATISFIES)
+            yield Violation(request.place, request.by, message, SATISFIES)
 
 
-def _choices(cluster: Cluster) -> Iterator[Violation]:
+def _check_selections(cluster: Cluster) -> Iterator[Violation]:
     """Report each additional Kustomization whose path selects an environment for issuers or trust bundles."""
     first: tuple[str, str] | None = None
-    for one in cluster.kustomizations:
-        found = CHOICE.search(one.path or "")
-        if found and one.path != cluster.root.path and _is_of_acme(cluster, "/".join(one.key)):
-            chosen = "production" if found[1] == "prod" else found[1]
+    for kustomization in cluster.kustomizations:
+        match = CHOICE.search(kustomization.path or "")
+        if (
+            match
+            and kustomization.path != cluster.root.path
+            and _has_acme_objects(cluster, "/".join(kustomization.key))
+        ):
+            environment = "production" if match[1] == "prod" else match[1]
             if first:
-                said = f"it chooses {chosen}, and {first[0]} has chosen {first[1]}"
-                yield Violation(one.object.at("spec", "path"), str(one), said, SATISFIES)
-            first = first or (str(one), chosen)
+                message = f"it chooses {environment}, and {first[0]} has chosen {first[1]}"
+                yield Violation(
+                    kustomization.object.at("spec", "path"), str(kustomization), message, SATISFIES
+                )
+            first = first or (str(kustomization), environment)
 
 
-def _is_of_acme(cluster: Cluster, renderer: str) -> bool:
+def _has_acme_objects(cluster: Cluster, renderer: str) -> bool:
     return any(
-        (each.kind in {"ClusterIssuer", "Issuer"} and bool(_issuers.environment(each)))
-        or each.kind == "Bundle"
-        for each in cluster.objects
-        if each.renderer == renderer
+        (obj.kind in {"ClusterIssuer", "Issuer"} and bool(_issuers.environment(obj))) or obj.kind == "Bundle"
+        for obj in cluster.objects
+        if obj.renderer == renderer
     )
 
 
@@ -70,7 +76,9 @@ DECISION = Decision(
         or (
             ""
             if any(
-                _issuers.environment(issuer) for cluster in repo.clusters for issuer in _issuers.issuers(cluster).values()
+                _issuers.environment(issuer)
+                for cluster in repo.clusters
+                for issuer in _issuers.issuers(cluster).values()
             )
             else "this repository deploys no ACME issuer"
         )

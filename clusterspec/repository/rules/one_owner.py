@@ -20,13 +20,15 @@ def check(repo: Repository) -> Iterator[Violation]:
     """Report objects that several Kustomizations of a cluster apply, once for each additional owner."""
     for cluster in repo.clusters:
         owners: dict[tuple[str, str, str, str], list[Object]] = defaultdict(list)
-        for one in cluster.objects:
-            if not _is_shared(one) and "${" not in one.namespace + one.name:
-                owners[one.key].append(one)
-        for found in owners.values():
-            first = found[0]
+        for obj in cluster.objects:
+            if not _is_shared(obj) and "${" not in obj.namespace + obj.name:
+                owners[obj.key].append(obj)
+        for duplicates in owners.values():
+            first = duplicates[0]
             for other in {
-                each.renderer: each for each in found[1:] if each.renderer != first.renderer
+                duplicate.renderer: duplicate
+                for duplicate in duplicates[1:]
+                if duplicate.renderer != first.renderer
             }.values():
                 yield Violation(
                     other.at("metadata", "name"),
@@ -42,12 +44,16 @@ def _cause(cluster: Cluster, *renderers: str) -> str:
     """Return the grouping key: the Kustomization whose folder contains the other's, or else both names."""
     paths = {"/".join(key): kustomization.path for key, kustomization in cluster.by_key.items()}
     outer, inner = sorted(renderers, key=lambda renderer: len(paths.get(renderer) or ""))
-    above, below = paths.get(outer), paths.get(inner)
-    return outer if above is not None and below is not None and within(below, above) else f"{outer} {inner}"
+    outer_path, inner_path = paths.get(outer), paths.get(inner)
+    return (
+        outer
+        if outer_path is not None and inner_path is not None and within(inner_path, outer_path)
+        else f"{outer} {inner}"
+    )
 
 
-def _is_shared(one: Object) -> bool:
-    return one.get("metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa", default="") in tuple(SHARED)
+def _is_shared(obj: Object) -> bool:
+    return obj.get("metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa", default="") in tuple(SHARED)
 
 
 DECISION = Decision(

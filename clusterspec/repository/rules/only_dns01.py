@@ -14,14 +14,14 @@ ISSUERS = {"ClusterIssuer", "Issuer"}
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report http01 solvers in issuers and Helm values, and ACME issuers without a solver."""
-    for one in _issuers(repo):
-        solvers = list(maps(one.get("spec", "acme", "solvers", default=[])))
+    for issuer in _find_acme_issuers(repo):
+        solvers = list(maps(issuer.get("spec", "acme", "solvers", default=[])))
         for number, solver in enumerate(solvers):
             if "http01" in solver:
-                place = one.at("spec", "acme", "solvers", number, "http01")
-                yield Violation(place, str(one), "a solver http01", SATISFIES)
-        if not any("dns01" in each or "http01" in each for each in solvers):
-            yield Violation(one.at("spec", "acme"), str(one), "no solver that can work", SATISFIES)
+                place = issuer.at("spec", "acme", "solvers", number, "http01")
+                yield Violation(place, str(issuer), "a solver http01", SATISFIES)
+        if not any("dns01" in entry or "http01" in entry for entry in solvers):
+            yield Violation(issuer.at("spec", "acme"), str(issuer), "no solver that can work", SATISFIES)
     for release in repo.releases:
         for path, value in walk(release.values):
             if path and path[-1] == "http01" and isinstance(value, dict) and "solvers" in path:
@@ -29,12 +29,12 @@ def check(repo: Repository) -> Iterator[Violation]:
                 yield Violation(place, str(release), "a solver http01 in its values", SATISFIES)
 
 
-def _issuers(repo: Repository) -> Iterator[Object]:
-    found = {each.at(): each for each in (*repo.objects, *repo.written)}.values()
+def _find_acme_issuers(repo: Repository) -> Iterator[Object]:
+    objects = {obj.at(): obj for obj in (*repo.objects, *repo.written)}.values()
     return (
-        each
-        for each in found
-        if each.kind in ISSUERS and each.group == "cert-manager.io" and each.get("spec", "acme", "server")
+        obj
+        for obj in objects
+        if obj.kind in ISSUERS and obj.group == "cert-manager.io" and obj.get("spec", "acme", "server")
     )
 
 
@@ -43,6 +43,6 @@ DECISION = Decision(
     optional=True,
     signs=r"(?i)http01|acme",
     incident="http01-unreachable",
-    applies=lambda repo: "" if next(_issuers(repo), None) else "no ACME issuer is configured here",
+    applies=lambda repo: "" if next(_find_acme_issuers(repo), None) else "no ACME issuer is configured here",
     check=check,
 )

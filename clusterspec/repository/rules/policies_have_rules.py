@@ -9,30 +9,32 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked
 from clusterspec.repository.values import maps
 
-_OF_CILIUM = (
+_CILIUM_RULES = (
     ("ingress", "ingressDeny", "egress", "egressDeny"),
     "at least one rule; to deny all, `ingress: [{}]` or `egress: [{}]`",
 )
-_OF_KYVERNO = (("rules",), "at least one rule")
+_KYVERNO_RULES = (("rules",), "at least one rule")
 _RULES = {
-    ("cilium.io", "CiliumClusterwideNetworkPolicy"): _OF_CILIUM,
-    ("cilium.io", "CiliumNetworkPolicy"): _OF_CILIUM,
-    ("kyverno.io", "ClusterPolicy"): _OF_KYVERNO,
-    ("kyverno.io", "Policy"): _OF_KYVERNO,
+    ("cilium.io", "CiliumClusterwideNetworkPolicy"): _CILIUM_RULES,
+    ("cilium.io", "CiliumNetworkPolicy"): _CILIUM_RULES,
+    ("kyverno.io", "ClusterPolicy"): _KYVERNO_RULES,
+    ("kyverno.io", "Policy"): _KYVERNO_RULES,
 }
 """The rule fields and the suggested fix for each kind. NetworkPolicy is omitted: an empty one denies all."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report policies that the API server accepts but that enforce nothing."""
-    for one in (*repo.objects, *repo.charted):
-        if (known := _RULES.get((one.group, one.kind))) is None:
+    for policy in (*repo.objects, *repo.charted):
+        if (requirement := _RULES.get((policy.group, policy.kind))) is None:
             continue
-        fields, wanted = known
-        paths = [("specs", number) for number, _ in enumerate(maps(one.get("specs")))]
-        for path in [*paths, ("spec",)] if "spec" in one.body or not paths else paths:
-            if not any(one.get(*path, field) for field in fields):
-                yield Violation(one.at(*path), str(one), "it has no rule, so it enforces nothing", wanted)
+        fields, expected = requirement
+        paths = [("specs", number) for number, _ in enumerate(maps(policy.get("specs")))]
+        for path in [*paths, ("spec",)] if "spec" in policy.body or not paths else paths:
+            if not any(policy.get(*path, field) for field in fields):
+                yield Violation(
+                    policy.at(*path), str(policy), "it has no rule, so it enforces nothing", expected
+                )
 
 
 DECISION = Decision(

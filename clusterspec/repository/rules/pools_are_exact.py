@@ -29,21 +29,21 @@ def check(repo: Repository) -> Iterator[Violation]:
     for cluster, pools in _pools.clusters(repo):
         parts = [part for pool in pools for part in _pools.parts(pool) if not part.is_other]
         for part in parts:
-            yield from _range(part)
-        yield from _overlaps(parts)
-        yield from _reserved(repo, cluster, parts)
-        yield from _services(repo, cluster, parts)
+            yield from _check_range(part)
+        yield from _check_overlaps(parts)
+        yield from _check_auto_assign(repo, cluster, parts)
+        yield from _check_services(repo, cluster, parts)
 
 
-def _range(part: Part) -> Iterator[Violation]:
+def _check_range(part: Part) -> Iterator[Violation]:
     if part.ends is None:
-        found = (
+        message = (
             f"{part.said} is no network and no range"
             if "/" not in part.said
             else f"{part.said} has host bits"
         )
         yield Violation(
-            part.place, str(part.pool), found, "a network without host bits, or FIRST-LAST", _RANGES
+            part.place, str(part.pool), message, "a network without host bits, or FIRST-LAST", _RANGES
         )
     elif part.ends[0] > part.ends[1]:
         yield Violation(
@@ -51,64 +51,85 @@ def _range(part: Part) -> Iterator[Violation]:
         )
 
 
-def _overlaps(parts: list[Part]) -> Iterator[Violation]:
-    ranges = [(each, each.ends) for each in parts if each.ends]
-    for (one, (first, last)), (other, (begin, end)) in combinations(ranges, 2):
+def _check_overlaps(parts: list[Part]) -> Iterator[Violation]:
+    ranges = [(address_range, address_range.ends) for address_range in parts if address_range.ends]
+    for (earlier, (first, last)), (other, (begin, end)) in combinations(ranges, 2):
         # A pool that two Kustomizations apply is reported by the one-owner rule.
-        is_same = one.pool is not other.pool and one.pool.key == other.pool.key
+        is_same = earlier.pool is not other.pool and earlier.pool.key == other.pool.key
         if first <= end and begin <= last and not is_same:
-            found = f"{other.said} overlaps {one.said} of {one.pool} ({one.place})"
-            yield Violation(other.place, str(other.pool), found, "pools without a common address", _RANGES)
+            message = f"{other.said} overlaps {earlier.said} of {earlier.pool} ({earlier.place})"
+            yield Violation(other.place, str(other.pool), message, "pools without a common address", _RANGES)
 
 
-def _reserved(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Violation]:
+def _check_auto_assign(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Violation]:
     """Report single-address pools that one Service requests explicitly but that are auto-assigned to any Service."""
-    if not any(each.kind == "IPAddressPool" for each in _pools.pools(cluster.objects)):
+    if not any(obj.kind == "IPAddressPool" for obj in _pools.pools(cluster.objects)):
         return
-    asked = {str(ip) for _, _, ip, _ in _requests(repo, cluster) if ip}
+    requested_ips = {str(ip) for _, _, ip, _ in _list_requests(repo, cluster) if ip}
     for part in parts:
         pool = part.pool
         alone = len(pool.get("spec", "addresses", default=[])) == 1
         open_to_all = pool.get("spec", "autoAssign", default=True) is True
-        if part.single and alone and open_to_all and part.said.partition("-")[0].partition("/")[0] in asked:
-            found = f"its only address, {part.said}, is requested by name, and assigned to any Service (autoAssign)"
+        if (
+            part.single
+            and alone
+            and open_to_all
+            and part.said.partition("-")[0].partition("/")[0] in requested_ips
+        ):
+            message = f"its only address, {part.said}, is requested by name, and assigned to any Service (autoAssign)"
             yield Violation(
-                pool.at("spec", "autoAssign"), str(pool), found, "autoAssign: false", _AUTO_ASSIGN
+                pool.at("spec", "autoAssign"), str(pool), message, "autoAssign: false", _AUTO_ASSIGN
             )
 
 
-def _services(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Violation]:
-    names = {each.pool.name for each in parts}
-    whole = not any(part.is_other for pool in _pools.pools(cluster.objects) for part in _pools.parts(pool))
-    for by, place, ip, pool in _requests(repo, cluster):
+def _check_services(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Violation]:
+    names = {address_range.pool.name for address_range in parts}
+    has_all_ranges = not any(
+        part.is_other for pool in _pools.pools(cluster.objects) for part in _pools.parts(pool)
+    )
+    for requester, place, ip, pool in _list_requests(repo, cluster):
         if pool and pool not in names and "${" not in pool:
             yield Violation(
-                place, by, f"it asks for the pool {pool}, which is not defined", "the name of a pool", _RANGES
+                place,
+                requester,
+                f"it asks for the pool {pool}, which is not defined",
+                "the name of a pool",
+                _RANGES,
             )
         for address in _words.addresses(ip):
-            inside = [each for each in parts if each.ends and each.ends[0] <= address <= each.ends[1]]
-            if not inside and whole:
+            inside = [
+                address_range
+                for address_range in parts
+                if address_range.ends and address_range.ends[0] <= address <= address_range.ends[1]
+            ]
+            if not inside and has_all_ranges:
                 yield Violation(
-                    place, by, f"it asks for {address}, which is in no pool", "an address of a pool", _RANGES
+                    place,
+                    requester,
+                    f"it asks for {address}, which is in no pool",
+                    "an address of a pool",
+                    _RANGES,
                 )
 
 
-def _requests(repo: Repository, cluster: Cluster) -> Iterator[tuple[str, Place, str, str]]:
+def _list_requests(repo: Repository, cluster: Cluster) -> Iterator[tuple[str, Place, str, str]]:
     """Requests for an address or a pool: the object, the place, the address or "", the pool or ""."""
-    for one in cluster.kinds("Service"):
-        yield from _of(one, str(one), ())
+    for obj in cluster.kinds("Service"):
+        yield from _find_requests_in(obj, str(obj), ())
     for release in repo.releases_in(cluster):
-        yield from _of(release.object, str(release), ("spec", "values"))
+        yield from _find_requests_in(release.object, str(release), ("spec", "values"))
 
 
-def _of(one: Object, said: str, below: tuple[str, ...]) -> Iterator[tuple[str, Place, str, str]]:
-    for path, value in walk(one.get(*below, default={})):
+def _find_requests_in(
+    obj: Object, requester: str, prefix: tuple[str, ...]
+) -> Iterator[tuple[str, Place, str, str]]:
+    for path, value in walk(obj.get(*prefix, default={})):
         key = str(path[-1]) if path else ""
         if isinstance(value, str) and not re.search(r"\$\{", value):
             if key in ADDRESSES or (key == "loadBalancerIP" and value):
-                yield said, one.at(*below, *path), value, ""
+                yield requester, obj.at(*prefix, *path), value, ""
             elif key in POOL:
-                yield said, one.at(*below, *path), "", value
+                yield requester, obj.at(*prefix, *path), "", value
 
 
 DECISION = Decision(

@@ -31,46 +31,50 @@ def check(repo: Repository) -> Iterator[Violation]:
     advertised = list(dict.fromkeys(routes(repo)))
     for route in advertised:
         if route.network is None:
-            found = f"{route.said} is no network: it has host bits, or is no address"
-            yield Violation(route.place, f"route {route.said}", found, "a network without host bits")
-    networks = [each.network for each in advertised if each.network]
+            message = f"{route.said} is no network: it has host bits, or is no address"
+            yield Violation(route.place, f"route {route.said}", message, "a network without host bits")
+    networks = [entry.network for entry in advertised if entry.network]
     if not networks or len(networks) < len(advertised):
         return
-    said = ", ".join(sorted(map(str, networks)))
+    route_list = ", ".join(sorted(map(str, networks)))
     for _, pools in _pools.clusters(repo):
         for part in (part for pool in pools for part in _pools.parts(pool) if not part.is_other):
             if part.ends and not all(any(end in network for network in networks) for end in part.ends):
-                found = f"{part.said} is not covered by what is advertised: {said}"
-                yield Violation(part.place, str(part.pool), found, "a route that covers the pool")
+                message = f"{part.said} is not covered by what is advertised: {route_list}"
+                yield Violation(part.place, str(part.pool), message, "a route that covers the pool")
     for vip in sorted(vips(repo)):
         if not any(vip in network for network in networks):
-            found = f"the VIP of the API, {vip}, is not covered by what is advertised: {said}"
+            message = f"the VIP of the API, {vip}, is not covered by what is advertised: {route_list}"
             yield Violation(
-                advertised[0].place, f"route {advertised[0].said}", found, "a route that covers the VIP"
+                advertised[0].place, f"route {advertised[0].said}", message, "a route that covers the VIP"
             )
 
 
 def routes(repo: Repository) -> Iterator[Route]:
     """The routes that machines advertise."""
-    for place, said in _written(repo):
+    for place, route_text in _find_route_settings(repo):
         yield from (
-            Route(each, place, _network(each)) for each in said.split(",") if each and ":" not in each
+            Route(entry, place, _parse_network(entry))
+            for entry in route_text.split(",")
+            if entry and ":" not in entry
         )
 
 
-def _written(repo: Repository) -> Iterator[tuple[Place, str]]:
+def _find_route_settings(repo: Repository) -> Iterator[tuple[Place, str]]:
     for place, text in _words.everywhere(repo):
-        yield from ((place, found) for found in ROUTES.findall(text))
+        yield from ((place, match) for match in ROUTES.findall(text))
     for document in repo.documents:
         for path, value in walk(document.body):
             if path and path[-1] in KEYS:
-                given = _words.rows(value) or [value]
-                yield from ((document.at(*path), str(each)) for each in given if re.match(r"\d", str(each)))
+                entries = _words.rows(value) or [value]
+                yield from (
+                    (document.at(*path), str(entry)) for entry in entries if re.match(r"\d", str(entry))
+                )
 
 
-def _network(said: str) -> IPv4Network | None:
+def _parse_network(route_text: str) -> IPv4Network | None:
     try:
-        return IPv4Network(said)
+        return IPv4Network(route_text)
     except ValueError:
         return None
 

@@ -34,15 +34,15 @@ class Known:
     default: str = "RollingUpdate"
 
 
-def _enabled(*path: str, default: bool) -> Callable[[HelmRelease], bool]:
+def _make_enabled_test(*path: str, default: bool) -> Callable[[HelmRelease], bool]:
     return lambda release: get(release.values, *path, "enabled", default=default) is True
 
 
 KNOWN: dict[str, Known] = {
-    "gitea": Known(("strategy", "type"), _enabled("persistence", default=True)),
-    "grafana": Known(("deploymentStrategy", "type"), _enabled("persistence", default=False)),
-    "harbor": Known(("updateStrategy", "type"), _enabled("persistence", default=True)),
-    "matrix-synapse": Known(("synapse", "strategy", "type"), _enabled("persistence", default=True)),
+    "gitea": Known(("strategy", "type"), _make_enabled_test("persistence", default=True)),
+    "grafana": Known(("deploymentStrategy", "type"), _make_enabled_test("persistence", default=False)),
+    "harbor": Known(("updateStrategy", "type"), _make_enabled_test("persistence", default=True)),
+    "matrix-synapse": Known(("synapse", "strategy", "type"), _make_enabled_test("persistence", default=True)),
 }
 GRAFANA_INSIDE = "kube-prometheus-stack"
 """A chart that includes Grafana as a subchart, with the same values under ``grafana``."""
@@ -88,13 +88,13 @@ NO_DEPLOYMENT_WITH_VOLUME = {
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report Deployments and Helm releases that combine rolling updates with a ReadWriteOnce volume."""
-    claims = {(each.namespace, each.name): each for each in _claims.claims(repo)}
-    for one in (*repo.objects, *repo.charted):
-        if (one.group, one.kind) == ("apps", "Deployment"):
-            yield from _deployment(repo, one, claims)
+    claims = {(claim.namespace, claim.name): claim for claim in _claims.claims(repo)}
+    for workload in (*repo.objects, *repo.charted):
+        if (workload.group, workload.kind) == ("apps", "Deployment"):
+            yield from _check_deployment(repo, workload, claims)
     for release in (release for release in repo.releases if not _is_vendored(repo, release)):
         # Without the chart's templates, its PVC and rolling update limits can only be inferred.
-        yield from (replace(found, minor=True) for found in _release(release))
+        yield from (replace(finding, minor=True) for finding in _check_release(release))
 
 
 def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
@@ -106,66 +106,72 @@ def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
     return any(name.startswith((f"{prefix}-", f"{prefix}/")) for name in names)
 
 
-def _deployment(
-    repo: Repository, one: Object, claims: dict[tuple[str, str], _claims.Claim]
+def _check_deployment(
+    repo: Repository, workload: Object, claims: dict[tuple[str, str], _claims.Claim]
 ) -> Iterator[Violation | Unsure]:
     if (
-        one.get("spec", "strategy", "type") == "Recreate"
-        or str(one.get("spec", "replicas", default=1)) == "0"
+        workload.get("spec", "strategy", "type") == "Recreate"
+        or str(workload.get("spec", "replicas", default=1)) == "0"
     ):
         return
-    limits = one.get("spec", "strategy", "rollingUpdate")
-    if _old_pod_ends(get(limits, "maxSurge"), get(limits, "maxUnavailable"), one.get("spec", "replicas")):
+    limits = workload.get("spec", "strategy", "rollingUpdate")
+    if _stops_old_pod_first(
+        get(limits, "maxSurge"), get(limits, "maxUnavailable"), workload.get("spec", "replicas")
+    ):
         return
-    path = (*(_pods.template(one) or ()), "spec", "volumes")
-    for volume in maps(one.get(*path, default=[])):
+    path = (*(_pods.template(workload) or ()), "spec", "volumes")
+    for volume in maps(workload.get(*path, default=[])):
         name = get(volume, "persistentVolumeClaim", "claimName")
         if not name:
             continue
-        claim = claims.get((one.namespace, str(name))) or claims.get(("", str(name)))
-        place = one.at("spec", "strategy") if one.get("spec", "strategy") else one.at("spec")
+        claim = claims.get((workload.namespace, str(name))) or claims.get(("", str(name)))
+        place = workload.at("spec", "strategy") if workload.get("spec", "strategy") else workload.at("spec")
         if claim is None:
             yield Unsure(
-                place, str(one), f"whether its claim {name} can be mounted twice: no manifest makes it"
+                place, str(workload), f"whether its claim {name} can be mounted twice: no manifest makes it"
             )
         elif not {"ReadWriteMany", "ReadOnlyMany"} & set(claim.modes):
-            strategy = one.get("spec", "strategy", "type", default="RollingUpdate")
-            found = f"{strategy} with the claim {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
+            strategy = workload.get("spec", "strategy", "type", default="RollingUpdate")
+            message = (
+                f"{strategy} with the claim {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
+            )
             is_minor = _attachment.is_never_attached(repo, claim) and "ReadWriteOncePod" not in claim.modes
-            yield Violation(place, str(one), found, SATISFIES, cause=str(place), minor=is_minor, habit=_HABIT)
+            yield Violation(
+                place, str(workload), message, SATISFIES, cause=str(place), minor=is_minor, habit=_HABIT
+            )
 
 
-def _old_pod_ends(surge: object, unavailable: object, replicas: object) -> bool:
+def _stops_old_pod_first(surge: object, unavailable: object, replicas: object) -> bool:
     """Whether a rolling update terminates the old pod without waiting for the new one."""
     return str(surge) in ("0", "0%") or str(unavailable) in ("100%", str(replicas or 1))
 
 
-def _release(release: HelmRelease) -> Iterator[Violation | Unsure]:
+def _check_release(release: HelmRelease) -> Iterator[Violation | Unsure]:
     chart = _charts.name_of(release)
     if release.local:
         return  # Its Deployments are rendered, or it is unread.
     if chart in KNOWN:
-        yield from _known(release, KNOWN[chart])
+        yield from _check_known_chart(release, KNOWN[chart])
     elif chart == GRAFANA_INSIDE:
-        yield from _known(release, KNOWN["grafana"], "grafana")
+        yield from _check_known_chart(release, KNOWN["grafana"], "grafana")
     elif chart in COMMON:
-        yield from _common(release)
-    elif chart not in NO_DEPLOYMENT_WITH_VOLUME and (path := _volume(release)):
-        why = f"how the chart {chart}, which is not in the repository, updates the pod with {_dotted(path)}"
-        yield Unsure(release.at(*path), str(release), why)
+        yield from _check_app_template(release)
+    elif chart not in NO_DEPLOYMENT_WITH_VOLUME and (path := _find_volume_path(release)):
+        reason = f"how the chart {chart}, which is not in the repository, updates the pod with {_format_path(path)}"
+        yield Unsure(release.at(*path), str(release), reason)
 
 
-def _volume(release: HelmRelease) -> tuple[str | int, ...]:
+def _find_volume_path(release: HelmRelease) -> tuple[str | int, ...]:
     """Return the values path that may give a Deployment a PVC, or () if there is none or Recreate is set."""
-    every = list(walk(release.values))
-    if any(value == "Recreate" for _, value in every):
+    entries = list(walk(release.values))
+    if any(value == "Recreate" for _, value in entries):
         return ()
-    for path, value in every:
-        asks = path[-1:] == ("persistence",) and (
+    for path, value in entries:
+        has_volume = path[-1:] == ("persistence",) and (
             get(value, "enabled") is True or get(value, "existingClaim")
         )
         if (
-            asks
+            has_volume
             and not is_off(release.values, path)
             and not re.search("ReadWriteMany|(?i:statefulset)", str(get(release.values, *path[:-1])))
         ):
@@ -173,55 +179,57 @@ def _volume(release: HelmRelease) -> tuple[str | int, ...]:
     return ()
 
 
-def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Violation]:
-    inside = (below,) if below else ()
-    if below:
-        if get(release.values, below, "enabled", default=True) is False:
+def _check_known_chart(release: HelmRelease, chart_info: Known, subchart: str = "") -> Iterator[Violation]:
+    prefix = (subchart,) if subchart else ()
+    if subchart:
+        if get(release.values, subchart, "enabled", default=True) is False:
             return
-        if get(release.values, below, "persistence", "enabled", default=False) is not True:
+        if get(release.values, subchart, "persistence", "enabled", default=False) is not True:
             return
-    elif not known.volume(release):
+    elif not chart_info.volume(release):
         return
-    path = (*inside, *known.strategy)
-    strategy = get(release.values, *path, default=known.default)
-    own = get(release.values, *inside, default={})
-    is_set = own.get("useStatefulSet") is True or str(get(own, "persistence", "type")).lower() in _SETS
-    if strategy == "Recreate" or is_set or "ReadWriteMany" in str(own.get("persistence")):
+    path = (*prefix, *chart_info.strategy)
+    strategy = get(release.values, *path, default=chart_info.default)
+    values = get(release.values, *prefix, default={})
+    is_stateful_set = (
+        values.get("useStatefulSet") is True or str(get(values, "persistence", "type")).lower() in _SETS
+    )
+    if strategy == "Recreate" or is_stateful_set or "ReadWriteMany" in str(values.get("persistence")):
         return
     limits = get(release.values, *path[:-1], "rollingUpdate")
-    if _old_pod_ends(get(limits, "maxSurge"), get(limits, "maxUnavailable"), own.get("replicas")):
+    if _stops_old_pod_first(get(limits, "maxSurge"), get(limits, "maxUnavailable"), values.get("replicas")):
         return
-    elsewhere = next((_dotted(at) for at, value in walk(release.values) if value == "Recreate"), "")
+    elsewhere = next((_format_path(at) for at, value in walk(release.values) if value == "Recreate"), "")
     ignored = f"; {elsewhere} says Recreate, which the chart ignores" if elsewhere else ""
     yield Violation(
         release.at(*path),
         str(release),
         f"the chart {_charts.name_of(release)} has a volume, and its Deployment is {strategy}{ignored}",
-        f"{_dotted(path)}: Recreate",
+        f"{_format_path(path)}: Recreate",
         "ignored" if elsewhere else "",
         habit=_HABIT,
     )
 
 
-def _common(release: HelmRelease) -> Iterator[Violation]:
+def _check_app_template(release: HelmRelease) -> Iterator[Violation]:
     controllers = table(get(release.values, "controllers"))
-    own = [
-        each
-        for each in map(table, table(get(release.values, "persistence")).values())
-        if each
-        and each.get("enabled", True) is not False
-        and each.get("type", "persistentVolumeClaim") == "persistentVolumeClaim"
-        and str(each.get("accessMode", "ReadWriteOnce")) in {"ReadWriteOnce", "ReadWriteOncePod"}
-        and "existingClaim" not in each
+    volumes = [
+        volume
+        for volume in map(table, table(get(release.values, "persistence")).values())
+        if volume
+        and volume.get("enabled", True) is not False
+        and volume.get("type", "persistentVolumeClaim") == "persistentVolumeClaim"
+        and str(volume.get("accessMode", "ReadWriteOnce")) in {"ReadWriteOnce", "ReadWriteOncePod"}
+        and "existingClaim" not in volume
     ]
-    for name, each in controllers.items() if own else ():
+    for name, controller in controllers.items() if volumes else ():
         rolling = (
-            get(each, "strategy") == "RollingUpdate"
-            and get(each, "type", default="deployment") == "deployment"
+            get(controller, "strategy") == "RollingUpdate"
+            and get(controller, "type", default="deployment") == "deployment"
         )
-        limits = get(each, "rollingUpdate")
-        if rolling and not _old_pod_ends(
-            get(limits, "surge"), get(limits, "unavailable"), get(each, "replicas")
+        limits = get(controller, "rollingUpdate")
+        if rolling and not _stops_old_pod_first(
+            get(limits, "surge"), get(limits, "unavailable"), get(controller, "replicas")
         ):
             yield Violation(
                 release.at("controllers", name, "strategy"),
@@ -232,7 +240,7 @@ def _common(release: HelmRelease) -> Iterator[Violation]:
             )
 
 
-def _dotted(path: tuple[str | int, ...]) -> str:
+def _format_path(path: tuple[str | int, ...]) -> str:
     return ".".join(map(str, path))
 
 
@@ -242,7 +250,9 @@ DECISION = Decision(
     warns=True,
     incident="rwo-rolling-deadlock",
     applies=lambda repo: (
-        "" if repo.releases or repo.kinds("Deployment") else "this repository has no Deployments or Helm releases"
+        ""
+        if repo.releases or repo.kinds("Deployment")
+        else "this repository has no Deployments or Helm releases"
     ),
     check=_parked.only_applied(check),
 )

@@ -13,66 +13,73 @@ from clusterspec.repository.values import Object
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report SealedSecrets that are applied after Vault, and ExternalSecrets that are applied before it."""
-    persistent = _of_layer_00(repo)
+    persistent = _read_layer_00(repo)
     for cluster in repo.clusters:
         before = _graph.before(cluster)
         stores = {
-            (each.kind, each.name): _graph.of_renderer(each.renderer)
-            for each in cluster.kinds("ClusterSecretStore", "SecretStore")
+            (obj.kind, obj.name): _graph.of_renderer(obj.renderer)
+            for obj in cluster.kinds("ClusterSecretStore", "SecretStore")
         }
-        for one in cluster.kinds("SealedSecret"):
-            yield from _sealed(one, before, stores, persistent)
-        yield from _external(repo, cluster, before, stores)
+        for secret in cluster.kinds("SealedSecret"):
+            yield from _check_sealed_secret(secret, before, stores, persistent)
+        yield from _check_external_secrets(repo, cluster, before, stores)
 
 
-def _of_layer_00(repo: Repository) -> str:
+def _read_layer_00(repo: Repository) -> str:
     """Return all text in Terraform layer 00, which names the files that the layer seals."""
     texts = [
-        _layers.text_of(block) for each in _layers.layers(repo) if each.number == 0 for block in each.blocks
+        _layers.text_of(block)
+        for layer in _layers.layers(repo)
+        if layer.number == 0
+        for block in layer.blocks
     ]
-    texts += [each.text for each in repo.scripts if "/00-" in f"/{each.place.file}"]
+    texts += [script.text for script in repo.scripts if "/00-" in f"/{script.place.file}"]
     return "\n".join(texts)
 
 
-def _sealed(
-    one: Object,
+def _check_sealed_secret(
+    secret: Object,
     before: Mapping[_graph.Key, frozenset[_graph.Key]],
     stores: Mapping[tuple[str, str], _graph.Key],
     persistent: str,
 ) -> Iterator[Violation]:
     after = sorted(
-        {"/".join(key) for key in stores.values() if key in before.get(_graph.of_renderer(one.renderer), ())}
+        {
+            "/".join(key)
+            for key in stores.values()
+            if key in before.get(_graph.of_renderer(secret.renderer), ())
+        }
     )
-    if after and one.file not in persistent:
+    if after and secret.file not in persistent:
         yield Violation(
-            one.at("kind"),
-            str(one),
+            secret.at("kind"),
+            str(secret),
             f"it is sealed, and comes after the secret store of Kustomization {after[0]}, which could have it",
             "an ExternalSecret; or a sealed secret that layer 00 writes, if it must survive the cluster",
         )
 
 
-def _external(
+def _check_external_secrets(
     repo: Repository,
     cluster: Cluster,
     before: Mapping[_graph.Key, frozenset[_graph.Key]],
     stores: Mapping[tuple[str, str], _graph.Key],
 ) -> Iterator[Violation]:
-    own = set(map(id, cluster.objects))
-    for one in (each for each in _secrets.external(repo) if id(each) in own):
-        user = _graph.of_renderer(one.renderer)
-        for use in _secrets.stores(one):
+    cluster_objects = set(map(id, cluster.objects))
+    for secret in (obj for obj in _secrets.external(repo) if id(obj) in cluster_objects):
+        user = _graph.of_renderer(secret.renderer)
+        for use in _secrets.stores(secret):
             provider = stores.get((use.kind, use.name))
             if provider is not None and user in before.get(provider, ()):
                 yield Violation(
                     use.place,
-                    str(one),
+                    str(secret),
                     f"{use.kind} {use.name} of Kustomization {'/'.join(provider)} waits for this Kustomization",
                     "a SealedSecret, because Vault is not yet available at this point",
                 )
 
 
-def _applies(repo: Repository) -> str:
+def _skip_reason(repo: Repository) -> str:
     if any(cluster.kinds("SealedSecret", "ExternalSecret") for cluster in repo.clusters):
         return ""
     return _graph.no_cluster(repo) or "neither SealedSecrets nor ExternalSecrets are used here"
@@ -84,6 +91,6 @@ DECISION = Decision(
     signs=kinds("SealedSecret"),
     incident="sealed-at-runtime",
     reads=("yaml", "rendered", "hcl"),
-    applies=_applies,
+    applies=_skip_reason,
     check=check,
 )

@@ -21,51 +21,55 @@ _PLUGIN = re.compile(r"ConfigManagementPlugin|configManagementPlugins|argocd-cmp
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report encrypted objects in a Kustomization without decryption, or in an Application without a plugin."""
     for cluster in repo.clusters:
-        for one in filter(_is_encrypted, cluster.objects):
-            owner = cluster.by_key.get(_graph.of_renderer(one.renderer))
+        for obj in filter(_is_encrypted, cluster.objects):
+            owner = cluster.by_key.get(_graph.of_renderer(obj.renderer))
             if owner is None or _graph.as_applied(cluster, owner).get("spec", "decryption", "provider"):
                 continue
             if owner is cluster.root and _bootstrap_decrypts(repo, cluster):
                 continue
             if owner is cluster.root and owner.source is None:
-                yield Unsure(one.at(), str(one), f"whether the root {owner} decrypts it", str(owner))
+                yield Unsure(obj.at(), str(obj), f"whether the root {owner} decrypts it", str(owner))
                 continue
-            found = f"it has no decryption, and applies {one}, which SOPS has encrypted"
-            wanted = "spec.decryption with the provider sops; it is not inherited from a parent Kustomization"
-            yield Violation(owner.object.at("spec"), str(owner), found, wanted, cause=str(owner))
+            message = f"it has no decryption, and applies {obj}, which SOPS has encrypted"
+            expected = (
+                "spec.decryption with the provider sops; it is not inherited from a parent Kustomization"
+            )
+            yield Violation(owner.object.at("spec"), str(owner), message, expected, cause=str(owner))
     for synced in repo.synced:
         source = synced.source
-        for one in filter(_is_encrypted, synced.objects) if "plugin" not in source.body else ():
+        for obj in filter(_is_encrypted, synced.objects) if "plugin" not in source.body else ():
             name = f"Application {source.name}"
             if any(_PLUGIN.search(str(document.body)) for document in repo.documents):
-                yield Unsure(source.at(), name, f"whether a plugin of Argo CD decrypts {one}", "plugin")
+                yield Unsure(source.at(), name, f"whether a plugin of Argo CD decrypts {obj}", "plugin")
             else:
-                found = f"it applies {one} as it is, which SOPS has encrypted"
+                message = f"it applies {obj} as it is, which SOPS has encrypted"
                 yield Violation(
-                    source.at(), name, found, "a generator or plugin that decrypts it", cause="Argo CD"
+                    source.at(), name, message, "a generator or plugin that decrypts it", cause="Argo CD"
                 )
 
 
 def _bootstrap_decrypts(repo: Repository, cluster: Cluster) -> bool:
     """Whether a patch next to the root's definition enables decryption, for a root that does not apply itself."""
     root = cluster.root.object
-    if any(one.key == root.key for one in cluster.objects):
+    if any(obj.key == root.key for obj in cluster.objects):
         return False
-    beside = (document for document in repo.documents if folder_of(document.file) == folder_of(root.file))
-    patches = (value for document in beside for path, value in walk(document.body) if "patches" in path[-1:])
+    siblings = (document for document in repo.documents if folder_of(document.file) == folder_of(root.file))
+    patches = (
+        value for document in siblings for path, value in walk(document.body) if "patches" in path[-1:]
+    )
     return any("decryption" in str(value) for value in patches)
 
 
-def _is_encrypted(one: Object) -> bool:
-    if one.kind == _DECRYPTED_IN_THE_CLUSTER:
+def _is_encrypted(obj: Object) -> bool:
+    if obj.kind == _DECRYPTED_IN_THE_CLUSTER:
         return False
-    if one.get("sops", "mac"):
+    if obj.get("sops", "mac"):
         return True
     # A secretGenerator may have embedded encrypted data. An application can decrypt a file, but not a variable.
-    values = clusters.data(one).items() if one.kind == "Secret" else ()
+    values = clusters.data(obj).items() if obj.kind == "Secret" else ()
     return any(
         key == "sops_mac"
-        or (value is None and str(one.get("stringData", key)).startswith(_CIPHERTEXT))
+        or (value is None and str(obj.get("stringData", key)).startswith(_CIPHERTEXT))
         or (value is not None and value.startswith(_CIPHERTEXT))
         or (value is not None and key.startswith("values") and _CIPHERTEXT in value)
         for key, value in values

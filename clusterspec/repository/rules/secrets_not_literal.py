@@ -23,7 +23,7 @@ from clusterspec.repository.rules import _parked, _pods, _secret_names, _secret_
 from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, table
 from clusterspec.repository.values import Expression, Map, Object, Place, get, maps, walk
 
-_KEY_OF_THIS_RUN = os.urandom(32)
+_HMAC_KEY = os.urandom(32)
 SECRET = re.compile(
     r"(?:^|[_.-]|(?<=[a-z]))(?:password|passwd|passphrase|pass|secret|token|apikey|api[_-]?key|secret[_-]?key|"
     r"private[_-]?key|access[_-]?key|client[_-]?secret|encryption[_-]?key|credentials)$",
@@ -90,9 +90,9 @@ def check(repo: Repository) -> Iterator[Violation]:
     """
     # Report each secret once, however often it is rendered.
     violations = {
-        (violation.place, violation.found): violation for violation in reversed(list(_everywhere(repo)))
+        (violation.place, violation.found): violation for violation in reversed(list(_scan_repository(repo)))
     }
-    return _by_file(
+    return _group_by_file(
         [
             replace(violation, minor=violation.minor or _secret_samples.is_allowed(repo, violation.place))
             for violation in violations.values()
@@ -100,82 +100,86 @@ def check(repo: Repository) -> Iterator[Violation]:
     )
 
 
-def _by_file(violations: list[Violation]) -> Iterator[Violation]:
+def _group_by_file(violations: list[Violation]) -> Iterator[Violation]:
     """Group violations by file, and merge files that share a secret, because they are fixed together."""
     groups: list[set[str]] = []
     for violation in (violation for violation in violations if not violation.minor):
-        own = {violation.place.file, *violation.cause.split()}
-        shared = [group for group in groups if not own.isdisjoint(group)]
-        groups = [*(group for group in groups if own.isdisjoint(group)), own.union(*shared)]
+        members = {violation.place.file, *violation.cause.split()}
+        shared = [group for group in groups if not members.isdisjoint(group)]
+        groups = [*(group for group in groups if members.isdisjoint(group)), members.union(*shared)]
     causes = {member: min(group) for group in groups for member in group}
     for violation in violations:
         yield replace(violation, cause=causes.get(violation.place.file, violation.place.file))
 
 
-def _everywhere(repo: Repository) -> Iterator[Violation]:
-    yield from _of_objects(repo)
-    yield from _of_charts(repo)
+def _scan_repository(repo: Repository) -> Iterator[Violation]:
+    yield from _scan_objects(repo)
+    yield from _scan_charts(repo)
     for block in all_blocks(repo.blocks):
-        yield from _terraform(block)
+        yield from _scan_terraform(block)
 
 
-def _of_objects(repo: Repository) -> Iterator[Violation]:
-    rendered = {one.at(): one for one in reversed(repo.manifests) if one.source}
+def _scan_objects(repo: Repository) -> Iterator[Violation]:
+    rendered = {obj.at(): obj for obj in reversed(repo.manifests) if obj.source}
     written: set[tuple[str, str, str]] = set()
     secrets: set[Place] = set()
-    for one in (*repo.written, *_generated(repo)):
-        is_sample = one.at() not in rendered and bool(NOT_APPLIED.search(one.file))
-        for violation in _of_object(repo, one, str(rendered.get(one.at(), one)), is_sample=is_sample):
-            written.add((one.kind, one.name, violation.found))
-            secrets.update([one.at()] if one.kind == "Secret" and one.source else [])
+    for obj in (*repo.written, *_build_generated_secrets(repo)):
+        is_sample = obj.at() not in rendered and bool(NOT_APPLIED.search(obj.file))
+        for violation in _scan_object(repo, obj, str(rendered.get(obj.at(), obj)), is_sample=is_sample):
+            written.add((obj.kind, obj.name, violation.found))
+            secrets.update([obj.at()] if obj.kind == "Secret" and obj.source else [])
             yield violation
     # Rendering may add more secrets through variables, generators, templates or inline patches.
-    for one in repo.manifests:
-        if one.kind != "Secret" or one.at() not in secrets:
-            found = _of_object(repo, one, str(one), is_sample=False)
-            yield from (each for each in found if (one.kind, one.name, each.found) not in written)
+    for obj in repo.manifests:
+        if obj.kind != "Secret" or obj.at() not in secrets:
+            violations = _scan_object(repo, obj, str(obj), is_sample=False)
+            yield from (
+                candidate for candidate in violations if (obj.kind, obj.name, candidate.found) not in written
+            )
 
 
-def _of_object(repo: Repository, one: Object, name: str, *, is_sample: bool) -> Iterator[Violation]:
-    says = partial(_is_written, one.template, is_sample=is_sample)
-    if one.kind == "Secret" and not one.group:
-        yield from _secret(repo, one, name, says)
-    elif one.kind == "HelmRelease":
-        yield from _values(repo, one.get("spec", "values"), partial(one.at, "spec", "values"), name, says)
-    elif flux.is_kustomization(one):
+def _scan_object(repo: Repository, obj: Object, name: str, *, is_sample: bool) -> Iterator[Violation]:
+    is_real_secret = partial(_is_written, obj.template, is_sample=is_sample)
+    if obj.kind == "Secret" and not obj.group:
+        yield from _scan_secret(repo, obj, name, is_real_secret)
+    elif obj.kind == "HelmRelease":
+        yield from _scan_values(
+            repo, obj.get("spec", "values"), partial(obj.at, "spec", "values"), name, is_real_secret
+        )
+    elif flux.is_kustomization(obj):
         at = ("spec", "postBuild", "substitute")
-        yield from _values(repo, one.get(*at), partial(one.at, *at), name, says)
-    elif is_sample and argo.is_application(one):
-        yield from _values(repo, one.body, one.at, name, says)
-    yield from _environment(repo, one, name, says)
+        yield from _scan_values(repo, obj.get(*at), partial(obj.at, *at), name, is_real_secret)
+    elif is_sample and argo.is_application(obj):
+        yield from _scan_values(repo, obj.body, obj.at, name, is_real_secret)
+    yield from _scan_environment(repo, obj, name, is_real_secret)
 
 
-def _generated(repo: Repository) -> Iterator[Object]:
+def _build_generated_secrets(repo: Repository) -> Iterator[Object]:
     """Yield the Secrets that the secretGenerator literals of unrendered kustomizations would create."""
-    rendered = {one.generated_in for one in repo.manifests}
+    rendered = {obj.generated_in for obj in repo.manifests}
     for document in repo.documents:
-        for each in maps(get(document.body, "secretGenerator")) if document.file not in rendered else ():
+        for generator in maps(get(document.body, "secretGenerator")) if document.file not in rendered else ():
             body = Map()
-            literals = (str(one).partition("=") for one in get(each, "literals", default=[]))
+            literals = (str(literal).partition("=") for literal in get(generator, "literals", default=[]))
             body["stringData"] = {key: value for key, _, value in literals}
-            yield Object("v1", "Secret", "", str(each.get("name")), body, generated_in=document.file)
+            yield Object("v1", "Secret", "", str(generator.get("name")), body, generated_in=document.file)
 
 
-def _of_charts(repo: Repository) -> Iterator[Violation]:
+def _scan_charts(repo: Repository) -> Iterator[Violation]:
     releases = (*repo.releases, *repo.unused_releases)
     for release in releases:
         # Skip a HelmRelease's inline values, which were checked with the object.
         layers = release.layers[:-1] if release.object.kind == "HelmRelease" else release.layers
         if release.object.kind != "Chart" or base_of(release.place.file) in KUSTOMIZATIONS:
             for layer in layers:
-                yield from _values(
+                yield from _scan_values(
                     repo, layer.values, layer.at, str(release), _is_written_here, release.values
                 )
     for document in repo.documents:
-        says = partial(_is_written, "", is_sample=bool(NOT_APPLIED.search(document.file)))
+        is_real_secret = partial(_is_written, "", is_sample=bool(NOT_APPLIED.search(document.file)))
         if "values" in base_of(document.file).lower() and not get(document.body, "apiVersion"):
-            yield from _values(repo, document.body, document.at, document.file, says)
-    yield from _of_templates(repo, releases)
+            yield from _scan_values(repo, document.body, document.at, document.file, is_real_secret)
+    yield from _scan_template_inputs(repo, releases)
 
 
 def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
@@ -193,49 +197,55 @@ def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
 _is_written_here = partial(_is_written, "", is_sample=False)
 
 
-def _in_secrets(release: HelmRelease) -> set[str]:
-    return {value for one in release.rendered or () if one.kind == "Secret" for _, _, value in _literals(one)}
+def _rendered_secret_values(release: HelmRelease) -> set[str]:
+    return {
+        value for obj in release.rendered or () if obj.kind == "Secret" for _, _, value in _find_literals(obj)
+    }
 
 
-def _of_templates(repo: Repository, releases: Iterable[HelmRelease]) -> Iterator[Violation]:
+def _scan_template_inputs(repo: Repository, releases: Iterable[HelmRelease]) -> Iterator[Violation]:
     """Report Helm values that a local chart puts into a Secret, whatever their key is called."""
     for release in releases:
-        said = _in_secrets(release)
+        literals = _rendered_secret_values(release)
         defaults = release.local.values if release.local else None
         for layer in (
-            (*([Layer(defaults.body, defaults.at)] if defaults else ()), *release.layers) if said else ()
+            (*([Layer(defaults.body, defaults.at)] if defaults else ()), *release.layers) if literals else ()
         ):
             for path, value in walk(layer.values):
                 if (
                     isinstance(value, str)
-                    and value in said
+                    and value in literals
                     and _is_written_here(value)
-                    and not _says_secret(path, value)
+                    and not _is_secret_setting(path, value)
                 ):
                     yield Violation(
                         layer.at(*path),
                         str(release),
-                        f"{_dotted(path)} is written out in its values",
+                        f"{_format_path(path)} is written out in its values",
                         SATISFIES,
-                        cause=_cause(value),
-                        minor=_is_stand_in(repo, layer.at(*path).file, value),
+                        cause=_fingerprint_secret(value),
+                        minor=_is_placeholder(repo, layer.at(*path).file, value),
                     )
 
 
-def _secret(repo: Repository, one: Object, name: str, says: Callable[[str], bool]) -> Iterator[Violation]:
-    if one.get("metadata", "annotations", "replicator.v1.mittwald.de/replicate-from"):
+def _scan_secret(
+    repo: Repository, obj: Object, name: str, is_real_secret: Callable[[str], bool]
+) -> Iterator[Violation]:
+    if obj.get("metadata", "annotations", "replicator.v1.mittwald.de/replicate-from"):
         return
-    if said := [(field, key, value) for field, key, value in _literals(one) if says(value)]:
-        cause = " ".join(_cause(value) for _, _, value in said)
-        found = f"its values are written out: {', '.join(key for _, key, _ in said)}"
+    if literals := [
+        (field, key, value) for field, key, value in _find_literals(obj) if is_real_secret(value)
+    ]:
+        cause = " ".join(_fingerprint_secret(value) for _, _, value in literals)
+        message = f"its values are written out: {', '.join(key for _, key, _ in literals)}"
         is_minor = all(
-            _is_stand_in(repo, one.file, value) or _secret_samples.is_setting(key, value)
-            for _, key, value in said
+            _is_placeholder(repo, obj.file, value) or _secret_samples.is_setting(key, value)
+            for _, key, value in literals
         )
-        yield Violation(one.at(*said[0][:2]), name, found, SATISFIES, cause=cause, minor=is_minor)
+        yield Violation(obj.at(*literals[0][:2]), name, message, SATISFIES, cause=cause, minor=is_minor)
 
 
-def _is_stand_in(repo: Repository, file: str, value: str) -> bool:
+def _is_placeholder(repo: Repository, file: str, value: str) -> bool:
     """Whether a value is a filler, or a typical example in a file that is edited before use."""
     if _secret_samples.is_filler(value):
         return True
@@ -247,11 +257,11 @@ def _is_stand_in(repo: Repository, file: str, value: str) -> bool:
     return "values" in base_of(file) and bool(_secret_samples.TO_CHANGE.fullmatch(value))
 
 
-def _literals(one: Object) -> Iterator[tuple[str, str, str]]:
+def _find_literals(obj: Object) -> Iterator[tuple[str, str, str]]:
     """Yield the field, key and value of each confidential plaintext entry in a Secret."""
     for field in ("data", "stringData"):
-        for key, value in table(one.get(field)).items():
-            text = _decoded(value) if field == "data" else value
+        for key, value in table(obj.get(field)).items():
+            text = _decode_base64(value) if field == "data" else value
             if not isinstance(text, str) or "ENC[" in text:
                 continue
             if (_is_literal(text) and holds_secret(text)) or (not OPEN.search(key) and _is_secret(key, text)):
@@ -265,11 +275,11 @@ def _is_secret(key: str, value: str) -> bool:
         and not key.endswith("dockerconfigjson")
         and (FILE.search(key) or value.lstrip().startswith(("{", "#!")))
     ):
-        return any(_is_literal(said) for said in LINE.findall(value))
+        return any(_is_literal(assigned) for assigned in LINE.findall(value))
     return _is_literal(value) and not SWITCH.fullmatch(value)
 
 
-def _decoded(value: Any) -> Any:
+def _decode_base64(value: Any) -> Any:
     """Decode a base64 value, or return it unchanged if it is not base64."""
     try:
         return base64.b64decode(str(value), validate=True).decode()
@@ -288,52 +298,61 @@ def _is_literal(value: Any) -> TypeGuard[str]:
     )
 
 
-def _values(
+def _scan_values(
     repo: Repository,
     values: Any,
     at: Callable[..., Place],
     name: str,
-    says: Callable[[str], bool],
+    is_real_secret: Callable[[str], bool],
     merged: Any = None,
 ) -> Iterator[Violation]:
     """Report plaintext secrets in one layer of values. ``merged`` holds all values of the release."""
-    proven = repo.once("in Secrets of charts", lambda: set[str]().union(*map(_in_secrets, repo.releases)))
+    rendered_secrets = repo.once(
+        "in Secrets of charts", lambda: set[str]().union(*map(_rendered_secret_values, repo.releases))
+    )
     for path, value in walk(values):
         if isinstance(get(value, "name"), str) and path and isinstance(path[-1], int):
             # A container environment variable.
             setting, secret = value["name"], value.get("value")
-            is_secret = _says_secret((setting,), secret)
+            is_secret = _is_secret_setting((setting,), secret)
         else:
             setting, secret = "", value
-            is_secret = bool(path) and _says_secret(path, value)
-        if not is_secret or not says(secret):
+            is_secret = bool(path) and _is_secret_setting(path, value)
+        if not is_secret or not is_real_secret(secret):
             continue
         if _secret_names.is_map_of_keys(values, path) or _secret_names.is_key_in_git(repo, secret):
             continue
-        beside = get(merged, *path[:-1], default={}) | get(values, *path[:-1], default={})
-        if setting or not _secret_names.is_name(str(path[-1]), secret, beside):
-            place, found = at(*path), f"{setting or _dotted(path)} is written out in its values"
+        siblings = get(merged, *path[:-1], default={}) | get(values, *path[:-1], default={})
+        if setting or not _secret_names.is_name(str(path[-1]), secret, siblings):
+            place, message = at(*path), f"{setting or _format_path(path)} is written out in its values"
             is_minor = (
-                _is_stand_in(repo, place.file, secret)
+                _is_placeholder(repo, place.file, secret)
                 or _secret_samples.is_default(values, path, secret)
-                or (not setting and _secret_names.may_be_name(str(path[-1]), secret) and secret not in proven)
+                or (
+                    not setting
+                    and _secret_names.may_be_name(str(path[-1]), secret)
+                    and secret not in rendered_secrets
+                )
             )
-            yield Violation(place, name, found, SATISFIES, cause=_cause(secret), minor=is_minor)
+            yield Violation(
+                place, name, message, SATISFIES, cause=_fingerprint_secret(secret), minor=is_minor
+            )
 
 
-def _cause(secret: str) -> str:
+def _fingerprint_secret(secret: str) -> str:
     """Return a key that groups uses of the same password. The HMAC key is random, so nothing is revealed."""
     password = next(iter(captured(IN_URL, secret)), secret)
-    return hmac.new(_KEY_OF_THIS_RUN, password.encode(errors="replace"), "sha256").hexdigest()
+    return hmac.new(_HMAC_KEY, password.encode(errors="replace"), "sha256").hexdigest()
 
 
-def _says_secret(path: tuple[str | int, ...], value: Any) -> bool:
+def _is_secret_setting(path: tuple[str | int, ...], value: Any) -> bool:
     key = str(path[-1])
     if not isinstance(value, str) or not SECRET.search(key) or NAMES.search(key):
         return False
-    above = {str(each) for each in path[:-1]}
-    if above & ABOUT or any(
-        str(each).lower().endswith(("secretref", "keyref", "secretkeys", "fromsecret")) for each in above
+    parent_keys = {str(parent) for parent in path[:-1]}
+    if parent_keys & ABOUT or any(
+        str(parent).lower().endswith(("secretref", "keyref", "secretkeys", "fromsecret"))
+        for parent in parent_keys
     ):
         return False
     return _is_literal(value) and not _looks_like_name(key, value)
@@ -353,25 +372,29 @@ def _looks_like_name(key: str, value: str) -> bool:
     return (words and not re.search(r"pass", key, re.IGNORECASE)) or text.lower() == key.lower()
 
 
-def _dotted(path: tuple[str | int, ...]) -> str:
+def _format_path(path: tuple[str | int, ...]) -> str:
     return ".".join(map(str, path))
 
 
-def _environment(repo: Repository, one: Object, of: str, says: Callable[[str], bool]) -> Iterator[Violation]:
-    for path, container in _pods.containers(one):
+def _scan_environment(
+    repo: Repository, obj: Object, object_name: str, is_real_secret: Callable[[str], bool]
+) -> Iterator[Violation]:
+    for path, container in _pods.containers(obj):
         for number, variable in enumerate(get(container, "env", default=[])):
             name, value = str(get(variable, "name", default="")), get(variable, "value")
             if (
                 _is_literal(value)
-                and (holds_secret(_NO_LOGIN.sub("", value)) or _says_secret((name,), value))
-                and says(value)
+                and (holds_secret(_NO_LOGIN.sub("", value)) or _is_secret_setting((name,), value))
+                and is_real_secret(value)
             ):
-                place, found = one.at(*path, "env", number), f"{name} is written out"
-                is_minor = _is_stand_in(repo, one.file, value)
-                yield Violation(place, of, found, SATISFIES, cause=_cause(value), minor=is_minor)
+                place, message = obj.at(*path, "env", number), f"{name} is written out"
+                is_minor = _is_placeholder(repo, obj.file, value)
+                yield Violation(
+                    place, object_name, message, SATISFIES, cause=_fingerprint_secret(value), minor=is_minor
+                )
 
 
-def _terraform(block: Block) -> Iterator[Violation]:
+def _scan_terraform(block: Block) -> Iterator[Violation]:
     body = {key: value for key, value in block.body.items() if key != "default"}
     if block.kind == "variable" and block.labels and SECRET.search(block.labels[0]):
         body = {block.labels[0]: block.body.get("default")}
@@ -384,9 +407,11 @@ def _terraform(block: Block) -> Iterator[Violation]:
             and _is_written("", value, is_sample=bool(NOT_APPLIED.search(block.file)))
         ):
             place = block.at(key if key in block.body else "default")
-            found, wanted = f"{key} is written out", "a variable without a default, or Vault"
+            message, expected = f"{key} is written out", "a variable without a default, or Vault"
             is_minor = bool(_secret_samples.TO_CHANGE.fullmatch(value))
-            yield Violation(place, str(block), found, wanted, cause=_cause(value), minor=is_minor)
+            yield Violation(
+                place, str(block), message, expected, cause=_fingerprint_secret(value), minor=is_minor
+            )
 
 
 DECISION = Decision(

@@ -21,43 +21,47 @@ SATISFIES = "one Vault path that Terraform writes and that both the client and t
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report SSO credentials that are generated for one side only, or that have two sources."""
-    for one in _secrets.external(repo):
-        if _is_credential(one):
-            for use in _secrets.generators(one):
-                found = f"{use.kind} {use.name} makes this end's credentials, and the provider has others"
-                yield Violation(use.place, str(one), found, SATISFIES)
-    yield from _two_paths(repo)
-    yield from _terraform(repo)
+    for external_secret in _secrets.external(repo):
+        if _is_credential(external_secret):
+            for use in _secrets.generators(external_secret):
+                message = f"{use.kind} {use.name} makes this end's credentials, and the provider has others"
+                yield Violation(use.place, str(external_secret), message, SATISFIES)
+    yield from _check_store_paths(repo)
+    yield from _check_terraform(repo)
 
 
-def _is_credential(one: Object) -> bool:
-    target = str(one.get(*_secrets.spec_path(one), "target", "name", default=""))
-    keys = [key for key, _, _ in _secrets.remote(one)] + list(
-        one.get("spec", "target", "template", "data", default={})
+def _is_credential(external_secret: Object) -> bool:
+    target = str(external_secret.get(*_secrets.spec_path(external_secret), "target", "name", default=""))
+    keys = [key for key, _, _ in _secrets.remote(external_secret)] + list(
+        external_secret.get("spec", "target", "template", "data", default={})
     )
     return any(re.search(r"client[_-]?secret", key, re.IGNORECASE) for key in keys) or bool(
-        re.search(r"(oidc|oauth).*(client|secret)|client-secret", f"{one.name} {target}", re.IGNORECASE)
+        re.search(
+            r"(oidc|oauth).*(client|secret)|client-secret", f"{external_secret.name} {target}", re.IGNORECASE
+        )
     )
 
 
-def _two_paths(repo: Repository) -> Iterator[Violation]:
+def _check_store_paths(repo: Repository) -> Iterator[Violation]:
     """Report Secrets whose client credentials come from two different paths in the store."""
     sources: dict[tuple[str, str], list[tuple[str, Place, Object]]] = defaultdict(list)
-    for one in _secrets.external(repo):
-        target = str(one.get("spec", "target", "name", default=one.name))
-        for key, path, place in _secrets.remote(one):
+    for external_secret in _secrets.external(repo):
+        target = str(external_secret.get("spec", "target", "name", default=external_secret.name))
+        for key, path, place in _secrets.remote(external_secret):
             if re.search(r"client[_-]?(secret|id)", key, re.IGNORECASE):
-                sources[one.namespace, target].append((path.removeprefix("kv/"), place, one))
-    for found in sources.values():
-        first = found[0][0]
-        for path, place, one in found[1:]:
+                sources[external_secret.namespace, target].append(
+                    (path.removeprefix("kv/"), place, external_secret)
+                )
+    for entries in sources.values():
+        first = entries[0][0]
+        for path, place, external_secret in entries[1:]:
             if path != first:
                 yield Violation(
-                    place, str(one), f"client credentials from {first} and from {path}", SATISFIES
+                    place, str(external_secret), f"client credentials from {first} and from {path}", SATISFIES
                 )
 
 
-def _terraform(repo: Repository) -> Iterator[Violation]:
+def _check_terraform(repo: Repository) -> Iterator[Violation]:
     """Clients of an identity provider with a literal secret, or with one that is not stored in Vault."""
     for block in repo.blocks:
         if block.kind != "resource" or not block.labels or not PROVIDERS.match(block.labels[0]):
@@ -68,29 +72,29 @@ def _terraform(repo: Repository) -> Iterator[Violation]:
                 block.at("client_secret"), str(block), "its client_secret is written out", SATISFIES
             )
             continue
-        made = re.search(r"random_(?:password|string|id)\.\w+", str(secret))
-        if made and not _is_stored(repo, block, made[0]):
-            found = f"{made[0]} makes its secret, and nothing stores that in Vault"
-            yield Violation(block.at("client_secret"), str(block), found, SATISFIES)
+        random_resource = re.search(r"random_(?:password|string|id)\.\w+", str(secret))
+        if random_resource and not _is_stored(repo, block, random_resource[0]):
+            message = f"{random_resource[0]} makes its secret, and nothing stores that in Vault"
+            yield Violation(block.at("client_secret"), str(block), message, SATISFIES)
 
 
-def _is_stored(repo: Repository, block: Block, made: str) -> bool:
+def _is_stored(repo: Repository, block: Block, random_resource: str) -> bool:
     folder = PurePosixPath(block.file).parent
     return any(
-        made in text
+        random_resource in text
         for other in repo.blocks
         if PurePosixPath(other.file).parent == folder and other.labels and "vault" in other.labels[0]
         for _, text in strings(other.body)
     )
 
 
-def _applies(repo: Repository) -> str:
+def _skip_reason(repo: Repository) -> str:
     if any(
-        each.labels and PROVIDERS.match(each.labels[0]) for each in repo.blocks if each.kind == "resource"
+        block.labels and PROVIDERS.match(block.labels[0]) for block in repo.blocks if block.kind == "resource"
     ):
         return ""
-    found = any(_is_credential(one) for one in _secrets.external(repo))
-    return "" if found else "this repository manages no SSO client credentials"
+    has_credentials = any(_is_credential(external_secret) for external_secret in _secrets.external(repo))
+    return "" if has_credentials else "this repository manages no SSO client credentials"
 
 
 DECISION = Decision(
@@ -99,6 +103,6 @@ DECISION = Decision(
     signs=r"(?i)client.?secret|oauth|oidc",
     incident="sso-two-sources",
     reads=("yaml", "rendered", "hcl"),
-    applies=_applies,
+    applies=_skip_reason,
     check=check,
 )

@@ -37,8 +37,10 @@ MAKERS = ("csi", "ceph", "provisioner", "openebs", "longhorn", "piraeus", "linst
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report PVCs that request an undefined StorageClass."""
-    known = set(_defined(repo))
-    makers = sorted({each.chart for each in repo.releases if any(part in each.chart for part in MAKERS)})
+    known = set(_list_defined_classes(repo))
+    storage_charts = sorted(
+        {release.chart for release in repo.releases if any(part in release.chart for part in MAKERS)}
+    )
     for claim in _claims.claims(repo):
         name = claim.class_name
         if name is None or name in NONE or name in known or claim.volume:
@@ -48,51 +50,51 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
         if PLACEHOLDER.search(name):
             yield Unsure(claim.class_place, claim.owner, f"which class {name} will be", name)
         elif not _is_static(repo, name):
-            there = ", ".join(sorted(known))
-            if makers and not known:
+            available = ", ".join(sorted(known))
+            if storage_charts and not known:
                 yield Unsure(
                     claim.class_place,
                     claim.owner,
-                    f"whether {', '.join(makers)} makes the class {name}",
+                    f"whether {', '.join(storage_charts)} makes the class {name}",
                     name,
                 )
             elif (is_usual := OF_THE_CLUSTER.fullmatch(name)) or _is_relied_on(repo, name):
-                why = f"whether the cluster comes with the class {name}"
-                yield Unsure(claim.class_place, claim.owner, why, name, outside=not is_usual)
-            elif driver := _unread_driver(repo, name, known):
-                why = f"whether {driver} makes the class {name}"
-                yield Unsure(claim.class_place, claim.owner, why, name, outside=True)
+                reason = f"whether the cluster comes with the class {name}"
+                yield Unsure(claim.class_place, claim.owner, reason, name, outside=not is_usual)
+            elif driver := _find_unread_driver(repo, name, known):
+                reason = f"whether {driver} makes the class {name}"
+                yield Unsure(claim.class_place, claim.owner, reason, name, outside=True)
             else:
-                found = f"the claim {claim.name} asks for the class {name}, and there is {there}"
-                wanted = "the name of a defined StorageClass, or no name to use the default"
-                violation = Violation(claim.class_place, claim.owner, found, wanted, cause=name)
+                message = f"the claim {claim.name} asks for the class {name}, and there is {available}"
+                expected = "the name of a defined StorageClass, or no name to use the default"
+                violation = Violation(claim.class_place, claim.owner, message, expected, cause=name)
                 yield _unseen.unless_source_unread(repo, violation, "StorageClass", name)
 
 
-def _defined(repo: Repository) -> Iterator[str]:
+def _list_defined_classes(repo: Repository) -> Iterator[str]:
     """The names of the classes that manifests and the values of charts define."""
-    yield from (each.name for each in (*repo.written, *repo.manifests) if each.kind == "StorageClass")
+    yield from (obj.name for obj in (*repo.written, *repo.manifests) if obj.kind == "StorageClass")
     for chart in (*map(_charts.name_of, repo.releases), *_charts.beforehand(repo)):
         yield from DEFAULTS.get(chart, "").split()
     for release in repo.releases:
-        yield from _in_values(release)
+        yield from _classes_in_values(release)
     for block in repo.blocks:
         if block.labels and block.labels[0] in {"kubernetes_storage_class", "kubernetes_storage_class_v1"}:
-            yield from (str(get(each.body, "name")) for each in block.inner("metadata"))
+            yield from (str(get(obj.body, "name")) for obj in block.inner("metadata"))
 
 
-def _in_values(release: HelmRelease) -> Iterator[str]:
+def _classes_in_values(release: HelmRelease) -> Iterator[str]:
     for path, value in walk(release.values):
         if path and str(path[-1]).lower() in _charts.KEYS_OF_CLASSES:
-            yield from (str(each["name"]) for each in maps(value) if "name" in each)
+            yield from (str(entry["name"]) for entry in maps(value) if "name" in entry)
             if name := get(value, "name"):
                 yield str(name)
 
 
-def _unread_driver(repo: Repository, name: str, known: set[str]) -> str:
+def _find_unread_driver(repo: Repository, name: str, known: set[str]) -> str:
     """Return a driver that may create the class, or "" if there is none or the name is a typo or was removed."""
     if difflib.get_close_matches(name, known, cutoff=_SIMILARITY) or (
-        repo.earlier and name in _defined(repo.earlier)
+        repo.earlier and name in _list_defined_classes(repo.earlier)
     ):
         return ""
     for release in repo.releases:
@@ -104,7 +106,7 @@ def _unread_driver(repo: Repository, name: str, known: set[str]) -> str:
                 value == name and not str(path[-1]).lower().startswith("storageclass")
                 for path, value in walk(release.values)
             )
-            has_no_class = chart not in DEFAULTS and not any(_in_values(release))
+            has_no_class = chart not in DEFAULTS and not any(_classes_in_values(release))
             if is_named_after_it or is_defined_there or (has_no_class and not _has_class(repo, chart)):
                 return str(release)
     drivers = rf"[\w-]*(?:{'|'.join(MAKERS)})[\w-]*"
@@ -115,29 +117,29 @@ def _unread_driver(repo: Repository, name: str, known: set[str]) -> str:
 def _has_class(repo: Repository, chart: str) -> bool:
     """Whether a manifest defines a class for the driver of a chart."""
     words = set(chart.split("-")) - {"csi", "driver", "plugin"}
-    provisioners = (str(one.get("provisioner")) for one in repo.manifests if one.kind == "StorageClass")
+    provisioners = (str(obj.get("provisioner")) for obj in repo.manifests if obj.kind == "StorageClass")
     return not words or any(word in provisioner for provisioner in provisioners for word in words)
 
 
 def _is_relied_on(repo: Repository, name: str) -> bool:
     """Whether so many files use a class that it is not a typo, and the change did not remove it."""
     files = {claim.class_place.file for claim in _claims.claims(repo) if claim.class_name == name}
-    return len(files) >= _MANY_FILES and not (repo.earlier and name in _defined(repo.earlier))
+    return len(files) >= _MANY_FILES and not (repo.earlier and name in _list_defined_classes(repo.earlier))
 
 
 def _is_static(repo: Repository, name: str) -> bool:
     """Whether the class has statically provisioned PersistentVolumes."""
     return any(
-        each.kind == "PersistentVolume" and each.get("spec", "storageClassName") == name
-        for each in (*repo.written, *repo.manifests)
+        obj.kind == "PersistentVolume" and obj.get("spec", "storageClassName") == name
+        for obj in (*repo.written, *repo.manifests)
     )
 
 
-def _applies(repo: Repository) -> str:
-    if not any(each.class_name not in {None, *NONE} for each in _claims.claims(repo)):
+def _skip_reason(repo: Repository) -> str:
+    if not any(claim.class_name not in {None, *NONE} for claim in _claims.claims(repo)):
         return "no PVC in this repository names a StorageClass"
-    if not set(_defined(repo)) and not any(
-        any(part in each.chart for part in MAKERS) for each in repo.releases
+    if not set(_list_defined_classes(repo)) and not any(
+        any(part in release.chart for part in MAKERS) for release in repo.releases
     ):
         return "this repository defines no StorageClass, so the cluster must provide them"
     return ""
@@ -147,6 +149,6 @@ DECISION = Decision(
     slug="storage-classes-exist",
     signs="storageClass",
     incident="storageclass-missing",
-    applies=_applies,
+    applies=_skip_reason,
     check=_parked.only_applied(check),
 )

@@ -12,7 +12,7 @@ from clusterspec.repository.rules._secrets import SourceReference
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report references to SecretStores and generators that no manifest defines."""
-    known = {(item.kind, item.namespace, item.name) for item in (*repo.manifests, *repo.written)}
+    known = {(obj.kind, obj.namespace, obj.name) for obj in (*repo.manifests, *repo.written)}
     cluster_scoped = {
         (kind, name) for kind, namespace, name in known if not namespace or kind.startswith("Cluster")
     }
@@ -20,15 +20,15 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
         for reference in _secrets.stores(secret):
             if reference.kind == "ClusterSecretStore":
                 if (reference.kind, reference.name) not in cluster_scoped:
-                    yield from _missing(repo, reference)
+                    yield from _report_missing(repo, reference)
             elif not _is_defined(reference, known, cluster_scoped):
-                yield from _missing(repo, reference)
+                yield from _report_missing(repo, reference)
         for reference in _secrets.generators(secret):
             if (
                 not _is_defined(reference, known, cluster_scoped)
                 and ("ClusterGenerator", reference.name) not in cluster_scoped
             ):
-                yield from _missing(repo, reference)
+                yield from _report_missing(repo, reference)
 
 
 def _is_defined(
@@ -43,9 +43,9 @@ def _is_defined(
     ) in cluster_scoped
 
 
-def _missing(repo: Repository, reference: SourceReference) -> Iterator[Violation | Unsure]:
-    within = "" if reference.kind.startswith("Cluster") else f"{reference.owner.namespace}/"
-    if repo.is_provided(f"{reference.kind} {within}{reference.name}"):
+def _report_missing(repo: Repository, reference: SourceReference) -> Iterator[Violation | Unsure]:
+    prefix = "" if reference.kind.startswith("Cluster") else f"{reference.owner.namespace}/"
+    if repo.is_provided(f"{reference.kind} {prefix}{reference.name}"):
         return
     if "${" in reference.name:
         yield Unsure(
@@ -55,14 +55,10 @@ def _missing(repo: Repository, reference: SourceReference) -> Iterator[Violation
             cause=reference.name,
         )
         return
-    same = sorted(
-        {
-            item.kind
-            for item in repo.written
-            if item.name == reference.name and item.kind.endswith("SecretStore")
-        }
+    other_kinds = sorted(
+        {obj.kind for obj in repo.written if obj.name == reference.name and obj.kind.endswith("SecretStore")}
     )
-    hint = f"; there is a {same[0]} of that name" if same else ""
+    hint = f"; there is a {other_kinds[0]} of that name" if other_kinds else ""
     violation = Violation(
         reference.place,
         str(reference.owner),

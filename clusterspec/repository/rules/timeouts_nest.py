@@ -19,60 +19,71 @@ HELM = 300.0
 def check(repo: Repository) -> Iterator[Violation]:
     """Report Kustomizations that time out before a HelmRelease or Kustomization that they wait for."""
     for cluster in repo.clusters:
-        releases = {(str(each.object.key), each.object.renderer): each for each in repo.releases_in(cluster)}
-        for one in cluster.kustomizations:
-            own = _patience(one)
-            for what, patience in _awaited(cluster, one, releases):
-                if own is not None and patience is not None and own <= patience:
+        releases = {
+            (str(release.object.key), release.object.renderer): release
+            for release in repo.releases_in(cluster)
+        }
+        for kustomization in cluster.kustomizations:
+            timeout = _effective_timeout(kustomization)
+            for child, child_timeout in _list_awaited_objects(cluster, kustomization, releases):
+                if timeout is not None and child_timeout is not None and timeout <= child_timeout:
                     yield Violation(
-                        one.object.at("spec", "timeout"),
-                        str(one),
-                        f"it gives up after {own:g} s, and waits for {what}, which may take {patience:g} s",
-                        f"a timeout of more than {patience:g} s",
-                        cause=_cause(one, own, patience),
+                        kustomization.object.at("spec", "timeout"),
+                        str(kustomization),
+                        f"it gives up after {timeout:g} s, and waits for {child}, which may take {child_timeout:g} s",
+                        f"a timeout of more than {child_timeout:g} s",
+                        cause=_cause(kustomization, timeout, child_timeout),
                     )
 
 
-def _cause(one: FluxKustomization, own: float, patience: float) -> str:
+def _cause(kustomization: FluxKustomization, timeout: float, child_timeout: float) -> str:
     """Return the grouping key. Equal timeouts form one group, as do timeouts from one patch or default."""
-    if own == patience:
+    if timeout == child_timeout:
         return "equal"
-    written = one.object.source and get(one.object.source.body, "spec", "timeout")
-    return str(one.object.at()) if written and parse_go(written) == own else f"{own} {patience}"
+    written = kustomization.object.source and get(kustomization.object.source.body, "spec", "timeout")
+    return (
+        str(kustomization.object.at())
+        if written and parse_go(written) == timeout
+        else f"{timeout} {child_timeout}"
+    )
 
 
-def _awaited(
-    cluster: Cluster, one: FluxKustomization, releases: dict[tuple[str, str], HelmRelease]
+def _list_awaited_objects(
+    cluster: Cluster, kustomization: FluxKustomization, releases: dict[tuple[str, str], HelmRelease]
 ) -> Iterator[tuple[str, float | None]]:
     """Yield the name and the timeout in seconds of each object that a Kustomization waits for."""
-    checks = () if one.wait else one.health_checks
-    checked = {(each.kind, each.namespace, each.name) for each in checks}
-    renderer = "/".join(one.key)
-    for each in (release.object for release in releases.values()):
-        if each.renderer == renderer and (one.wait or (each.kind, each.namespace, each.name) in checked):
-            release = releases.get((str(each.key), each.renderer))
-            yield str(each), _of_release(release) if release else HELM
+    checks = () if kustomization.wait else kustomization.health_checks
+    checked = {(health_check.kind, health_check.namespace, health_check.name) for health_check in checks}
+    renderer = "/".join(kustomization.key)
+    for obj in (release.object for release in releases.values()):
+        if obj.renderer == renderer and (
+            kustomization.wait or (obj.kind, obj.namespace, obj.name) in checked
+        ):
+            release = releases.get((str(obj.key), obj.renderer))
+            yield str(obj), _release_timeout(release) if release else HELM
     for other in cluster.kustomizations:
-        awaited = one.wait or ("Kustomization", *other.key) in checked
-        if awaited and other.object.renderer == renderer and other.key != one.key:
-            yield str(other), _patience(other)
+        awaited = kustomization.wait or ("Kustomization", *other.key) in checked
+        if awaited and other.object.renderer == renderer and other.key != kustomization.key:
+            yield str(other), _effective_timeout(other)
 
 
-def _patience(one: FluxKustomization) -> float | None:
+def _effective_timeout(kustomization: FluxKustomization) -> float | None:
     """Return the timeout in seconds, which defaults to the interval, or None if it is not a literal."""
-    if one.object.get("spec", "timeout") is not None:
-        return one.timeout
-    return one.interval
+    if kustomization.object.get("spec", "timeout") is not None:
+        return kustomization.timeout
+    return kustomization.interval
 
 
-def _of_release(release: HelmRelease) -> float | None:
+def _release_timeout(release: HelmRelease) -> float | None:
     """The longest that one action of a release may take; None when it is not literal."""
-    given = [release.object.get("spec", *path) for path in (("install", "timeout"), ("upgrade", "timeout"))]
-    own = release.object.get("spec", "timeout")
-    default = HELM if own is None else parse_go(own)
-    parts = [default if each is None else parse_go(each) for each in given]
-    known = [each for each in parts if each is not None]
-    return max(known) if len(known) == len(parts) else None
+    configured = [
+        release.object.get("spec", *path) for path in (("install", "timeout"), ("upgrade", "timeout"))
+    ]
+    timeout = release.object.get("spec", "timeout")
+    default = HELM if timeout is None else parse_go(timeout)
+    timeouts = [default if duration is None else parse_go(duration) for duration in configured]
+    known = [duration for duration in timeouts if duration is not None]
+    return max(known) if len(known) == len(timeouts) else None
 
 
 DECISION = Decision(

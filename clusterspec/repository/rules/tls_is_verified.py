@@ -30,76 +30,78 @@ FLAGS = re.compile(
     r"insecure-skip-verify)(?:=true)?(?![\w=-])"
 )
 CURL = re.compile(r"\bcurl\b[^|;&\n]{0,1000}?\s(?:-[a-zA-Z]*k[a-zA-Z]*|--insecure)(?=\s|$)")
-_SPEAK = ("CustomResourceDefinition", "GrafanaDashboard")
+_DESCRIPTIVE_KINDS = ("CustomResourceDefinition", "GrafanaDashboard")
 SATISFIES = "TLS verification enabled, with the issuing CA trusted by the client"
-_KUBELETS = "serverTLSBootstrap on each kubelet and a CSR approver, after which this flag can be removed"
+_KUBELET_FIX = "serverTLSBootstrap on each kubelet and a CSR approver, after which this flag can be removed"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report every setting, variable, flag and command that skips TLS verification."""
-    applied = {one.file for one in repo.objects}
-    yield from _of_charts(repo)
+    applied = {obj.file for obj in repo.objects}
+    yield from _check_charts(repo)
     for document in repo.documents:
-        if not _is_definition(document) and _counts(document.file, applied):
+        if not _is_definition(document) and _is_in_scope(document.file, applied):
             for path, value in walk(document.body):
-                if said := _skips(path, value):
-                    wanted = _KUBELETS if "kubelet-insecure-tls" in said else SATISFIES
-                    yield Violation(document.at(*path), _named(document), said, wanted)
+                if setting := _find_insecure_setting(path, value):
+                    expected = _KUBELET_FIX if "kubelet-insecure-tls" in setting else SATISFIES
+                    yield Violation(document.at(*path), _display_name(document), setting, expected)
     for block in all_blocks(repo.blocks):
         for path, value in walk(block.body):
-            trusts = block.kind == "provider" and path == ("insecure",) and value is True
-            if said := _skips(path, value) or ("insecure = true" if trusts else ""):
-                yield Violation(block.at(*path), str(block), said, SATISFIES)
+            is_insecure = block.kind == "provider" and path == ("insecure",) and value is True
+            if setting := _find_insecure_setting(path, value) or ("insecure = true" if is_insecure else ""):
+                yield Violation(block.at(*path), str(block), setting, SATISFIES)
     for script in repo.scripts:
-        if _counts(script.place.file, applied):
-            yield from _commands(script)
+        if _is_in_scope(script.place.file, applied):
+            yield from _check_commands(script)
 
 
-def _of_charts(repo: Repository) -> Iterator[Violation]:
-    for one in (one for one in repo.manifests if one.template):
-        for path, value in walk(one.body) if one.kind not in _SPEAK else ():
+def _check_charts(repo: Repository) -> Iterator[Violation]:
+    for obj in (obj for obj in repo.manifests if obj.template):
+        for path, value in walk(obj.body) if obj.kind not in _DESCRIPTIVE_KINDS else ():
             # A setting that comes from the chart's values is reported in the values file.
-            if (said := _skips(path, value)) and said.partition("=")[0] in one.template:
-                yield Violation(one.at(*path), str(one), said, SATISFIES)
+            if (setting := _find_insecure_setting(path, value)) and setting.partition("=")[0] in obj.template:
+                yield Violation(obj.at(*path), str(obj), setting, SATISFIES)
 
 
-def _counts(file: str, applied: set[str]) -> bool:
+def _is_in_scope(file: str, applied: set[str]) -> bool:
     return file in applied or not NOT_APPLIED.search(file)
 
 
-def _flag(found: re.Match[str] | None) -> str:
+def _extract_flag(match: re.Match[str] | None) -> str:
     """Return only the program and flag, because the rest of a command may contain a password."""
-    words = found[0].split() if found else []
+    words = match[0].split() if match else []
     return " ".join(dict.fromkeys(words[:1] + words[-1:]))
 
 
-def _commands(script: Script) -> Iterator[Violation]:
+def _check_commands(script: Script) -> Iterator[Violation]:
     for command in script.commands:
         # A word with a space in it is a script of its own, whose commands are in the list too.
-        text = " ".join(each for each in command.words if " " not in each)
+        text = " ".join(word for word in command.words if " " not in word)
         # An unconfigured Talos machine has no trusted certificate yet.
-        if command.name != "talosctl" and (found := FLAGS.search(text) or CURL.search(text)):
-            yield Violation(command.place, f"{command.name} in {script.place.file}", _flag(found), SATISFIES)
+        if command.name != "talosctl" and (match := FLAGS.search(text) or CURL.search(text)):
+            yield Violation(
+                command.place, f"{command.name} in {script.place.file}", _extract_flag(match), SATISFIES
+            )
 
 
 def _is_definition(document: Document) -> bool:
     """Whether a document is a CRD or dashboard, which mentions such settings without applying them."""
-    return get(document.body, "kind") in _SPEAK
+    return get(document.body, "kind") in _DESCRIPTIVE_KINDS
 
 
-def _skips(path: tuple[str | int, ...], value: Any) -> str:
+def _find_insecure_setting(path: tuple[str | int, ...], value: Any) -> str:
     """Return the setting that skips TLS verification, or "" if there is none."""
     key = str(path[-1]) if path else ""
     if isinstance(value, str) and len(value) > len("false") and "curl" not in value and "--" not in value:
         return ""  # Fast path for most values.
-    truth = value is True or (isinstance(value, str) and value.lower() == "true")
-    false = value is False or (isinstance(value, str) and value.lower() == "false")
-    if (KEYS.match(key) and truth) or (ON.match(key) and false):
+    is_true = value is True or (isinstance(value, str) and value.lower() == "true")
+    is_false = value is False or (isinstance(value, str) and value.lower() == "false")
+    if (KEYS.match(key) and is_true) or (ON.match(key) and is_false):
         return f"{key}: {str(value).lower()}"
     if isinstance(value, dict) and VARIABLE.fullmatch(str(value.get("name", ""))):
-        given = str(value.get("value", "")).lower()
+        env_value = str(value.get("value", "")).lower()
         off = "0" if value["name"] == "NODE_TLS_REJECT_UNAUTHORIZED" else "true"
-        return f"{value['name']}={given}" if given in {off, "1" if off != "0" else "0"} else ""
+        return f"{value['name']}={env_value}" if env_value in {off, "1" if off != "0" else "0"} else ""
     if (
         VARIABLE.fullmatch(key)
         and isinstance(value, str | bool | int)
@@ -107,15 +109,15 @@ def _skips(path: tuple[str | int, ...], value: Any) -> str:
     ):
         return f"{key}: {value}" if key != "NODE_TLS_REJECT_UNAUTHORIZED" else ""
     if isinstance(value, str):
-        return _flag(CURL.search(_uncommented(value)) or FLAGS.search(_uncommented(value)))
+        return _extract_flag(CURL.search(_strip_comments(value)) or FLAGS.search(_strip_comments(value)))
     return ""
 
 
-def _uncommented(text: str) -> str:
+def _strip_comments(text: str) -> str:
     return "\n".join(line for line in text.splitlines() if not line.lstrip().startswith("#"))
 
 
-def _named(document: Document) -> str:
+def _display_name(document: Document) -> str:
     kind, name = get(document.body, "kind"), get(document.body, "metadata", "name")
     namespace = get(document.body, "metadata", "namespace")
     return f"{kind} {f'{namespace}/' if namespace else ''}{name}" if kind and name else document.file

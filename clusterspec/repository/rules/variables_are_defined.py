@@ -24,15 +24,15 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     for cluster in repo.clusters:
         for unset in cluster.unset:
             if not any(repo.is_provided(str(source)) for source in unset.unread_sources):
-                yield from _emptied(cluster, unset)
-        for one in cluster.objects:
-            owner = cluster.by_key.get(_graph.of_renderer(one.renderer))
+                yield from _check_undefined(cluster, unset)
+        for obj in cluster.objects:
+            owner = cluster.by_key.get(_graph.of_renderer(obj.renderer))
             if owner and owner.source and not _graph.as_applied(cluster, owner).get("spec", "postBuild"):
-                yield from _kept(cluster, one)
+                yield from _check_unexpanded(cluster, obj)
 
 
-def _emptied(cluster: Cluster, unset: Unset) -> Iterator[Violation | Unsure]:
-    one, defined, unread = unset.object, set(unset.defined), list[str]()
+def _check_undefined(cluster: Cluster, unset: Unset) -> Iterator[Violation | Unsure]:
+    obj, defined, unread = unset.object, set(unset.defined), list[str]()
     for source in unset.unread_sources:
         written = (
             _applied.written_secret(other) for other in cluster.objects if other.namespace == source.namespace
@@ -45,37 +45,37 @@ def _emptied(cluster: Cluster, unset: Unset) -> Iterator[Violation | Unsure]:
         else:
             unread.append(str(source))
     for name in sorted(unset.names - defined):
-        used = re.compile(rf"^(?![ \t]*#).*(?<!\$)\$\{{#?{name}\b", re.MULTILINE)
-        path = next((path for path, text in strings(one.body) if used.search(text)), None)
+        usage = re.compile(rf"^(?![ \t]*#).*(?<!\$)\$\{{#?{name}\b", re.MULTILINE)
+        path = next((path for path, text in strings(obj.body) if usage.search(text)), None)
         if path is None:
             continue  # The variable is only in a comment of an embedded file.
         if unread:
-            yield Unsure(one.at(*path), str(one), f"whether {unread[0]} has the variable {name}", unread[0])
+            yield Unsure(obj.at(*path), str(obj), f"whether {unread[0]} has the variable {name}", unread[0])
             continue
-        alike = difflib.get_close_matches(name, defined, n=1, cutoff=0.8)
+        similar = difflib.get_close_matches(name, defined, n=1, cutoff=0.8)
         yield Violation(
-            one.at(*path),
-            str(one),
-            f"Flux replaces ${{{name}}} by nothing: Kustomization {one.renderer} does not define it"
-            + (f", and there is {alike[0]}" if alike else ""),
+            obj.at(*path),
+            str(obj),
+            f"Flux replaces ${{{name}}} by nothing: Kustomization {obj.renderer} does not define it"
+            + (f", and there is {similar[0]}" if similar else ""),
             f"a variable that postBuild defines, or $${{{name}}} if the application expands it",
-            cause=name if alike or name in cluster.variables else one.file,
+            cause=name if similar or name in cluster.variables else obj.file,
         )
 
 
-def _kept(cluster: Cluster, one: Object) -> Iterator[Violation]:
-    if flux.is_kustomization(one) or one.kind in ("CustomResourceDefinition", "ResourceSet"):
+def _check_unexpanded(cluster: Cluster, obj: Object) -> Iterator[Violation]:
+    if flux.is_kustomization(obj) or obj.kind in ("CustomResourceDefinition", "ResourceSet"):
         return
-    for path, text in strings(one.body):
+    for path, text in strings(obj.body):
         if "${" in text and not _NAMES_AND_HOSTS.isdisjoint(path[-2:]):
             # A chart may hand its values to a program that expands them.
             for name in _PLAIN.findall(text):
-                if name in cluster.variables or one.kind.endswith(
+                if name in cluster.variables or obj.kind.endswith(
                     ("Ingress", "Route", "Certificate", "Gateway")
                 ):
-                    found = f"${{{name}}} stays as it is: Kustomization {one.renderer} has no postBuild"
-                    wanted = "postBuild with this variable; it is not inherited from a parent Kustomization"
-                    yield Violation(one.at(*path), str(one), found, wanted, cause=one.renderer)
+                    message = f"${{{name}}} stays as it is: Kustomization {obj.renderer} has no postBuild"
+                    expected = "postBuild with this variable; it is not inherited from a parent Kustomization"
+                    yield Violation(obj.at(*path), str(obj), message, expected, cause=obj.renderer)
 
 
 DECISION = Decision(

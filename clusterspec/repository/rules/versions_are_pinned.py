@@ -20,11 +20,11 @@ from clusterspec.repository.values import Object, Place, get, walk
 EXACT = re.compile(r"[v=]?\d+(\.\d+){1,3}([-+][0-9A-Za-z.+-]+)?")
 FLOATING = {"dev", "develop", "edge", "latest", "main", "master", "nightly", "rolling", "stable", "unstable"}
 """Mutable tags, which publishers move to newer builds."""
-_MOVES = re.compile(r"(?:latest|nightly)[-_][a-z]+|[a-z]+[-_](?:latest|nightly)")
-_OF_MODULES = re.compile(r"(?:^|[/._-])modules?(?:/|$)")
+_FLOATING_VARIANT = re.compile(r"(?:latest|nightly)[-_][a-z]+|[a-z]+[-_](?:latest|nightly)")
+_MODULE_FOLDER = re.compile(r"(?:^|[/._-])modules?(?:/|$)")
 _IMAGE_NAME = re.compile(r"[a-z0-9](?:[a-z0-9._-]*[a-z0-9])?")
 _REVISION = re.compile(r"[0-9a-f]{7,64}|(?:refs/tags/)?[\w./-]*\d+\.\d+[\w.+-]*|refs/tags/.+|sha256:.+")
-_FETCHED = re.compile(
+_REVISION_IN_URL = re.compile(
     r"[?&](?:ref|version)=([^&]+)|githubusercontent\.com/[^/]+/[^/]+/(?:refs/heads/)?([^/]+)/|/releases/(latest)/"
 )
 SIGNS = (
@@ -38,21 +38,23 @@ _IMAGES, _CHARTS, _BRANCHES = "images", "charts", "branches"
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report charts, images, sources and providers whose version could differ in a rebuild."""
-    for found in _floating(repo):
-        is_parked = _parked.is_parked(repo, found.place.file)
-        yield replace(found, minor=True) if is_parked else found
+    for finding in _find_unpinned(repo):
+        is_parked = _parked.is_parked(repo, finding.place.file)
+        yield replace(finding, minor=True) if is_parked else finding
 
 
-def _floating(repo: Repository) -> Iterator[Violation | Unsure]:
+def _find_unpinned(repo: Repository) -> Iterator[Violation | Unsure]:
     for release in (*repo.releases, *repo.unused_releases):
-        yield from _chart(release)
+        yield from _check_chart(release)
         if release.local is None:
-            yield from _values(release)
-    for one in repo.manifests:
-        yield from _source(repo, one)
-        for path, container in _pods.containers(one):
-            for found in _image(str(get(container, "image", default="")), one.at(*path, "image"), str(one)):
-                yield replace(found, minor=_is_run_by_hand(repo, one))
+            yield from _check_values(release)
+    for obj in repo.manifests:
+        yield from _check_source(repo, obj)
+        for path, container in _pods.containers(obj):
+            for finding in _check_image(
+                str(get(container, "image", default="")), obj.at(*path, "image"), str(obj)
+            ):
+                yield replace(finding, minor=_is_run_by_hand(repo, obj))
     for source in repo.foreign:
         revision = source.text("targetRevision") or "HEAD"
         if (
@@ -68,14 +70,14 @@ def _floating(repo: Repository) -> Iterator[Violation | Unsure]:
                 "a tag or a commit",
                 cause=message,
                 # A source without a path only provides the owner's own values files.
-                minor=_is_of_the_owner(repo, source.text("repoURL")) or "path" not in source.body,
+                minor=_has_same_owner(repo, source.text("repoURL")) or "path" not in source.body,
                 habit=_BRANCHES,
             )
-    yield from _bases(repo)
-    yield from _providers(repo)
+    yield from _check_remote_bases(repo)
+    yield from _check_providers(repo)
 
 
-def _chart(release: HelmRelease) -> Iterator[Violation | Unsure]:
+def _check_chart(release: HelmRelease) -> Iterator[Violation | Unsure]:
     if (
         release.source_kind != "HelmRepository"
         or EXACT.fullmatch(release.version)
@@ -85,82 +87,84 @@ def _chart(release: HelmRelease) -> Iterator[Violation | Unsure]:
     if PLACEHOLDER.search(release.version):
         yield Unsure(release.place, str(release), f"which version {release.version} will be")
     else:
-        said = f"version {release.version}" if release.version else "no version"
+        version_text = f"version {release.version}" if release.version else "no version"
         yield Violation(
             release.place,
             str(release),
-            f"chart {release.chart} with {said}",
+            f"chart {release.chart} with {version_text}",
             "an exact version",
             habit=_CHARTS,
         )
 
 
-def _is_run_by_hand(repo: Repository, one: Object) -> bool:
+def _is_run_by_hand(repo: Repository, obj: Object) -> bool:
     """Whether an object is a Helm test, or a one-off Pod or Job. A rebuild does not depend on these."""
-    is_test = "test" in str(one.get("metadata", "annotations", "helm.sh/hook"))
-    return is_test or (one.kind in ("Job", "Pod") and _parked.is_left_over(repo, one.file))
+    is_test = "test" in str(obj.get("metadata", "annotations", "helm.sh/hook"))
+    return is_test or (obj.kind in ("Job", "Pod") and _parked.is_left_over(repo, obj.file))
 
 
-def _is_of_the_owner(repo: Repository, url: str) -> bool:
+def _has_same_owner(repo: Repository, url: str) -> bool:
     """Whether a URL belongs to the same account as this repository, so only the owner's commits change it."""
-    accounts = {folder_of(own).partition("/")[2] for own in repo.addresses} - {""}
+    accounts = {folder_of(own_url).partition("/")[2] for own_url in repo.addresses} - {""}
     return folder_of(address(url)).partition("/")[2] in accounts
 
 
-def _floats(tag: str) -> bool:
-    return tag in FLOATING or bool(_MOVES.fullmatch(tag))
+def _is_floating(tag: str) -> bool:
+    return tag in FLOATING or bool(_FLOATING_VARIANT.fullmatch(tag))
 
 
-def _values(release: HelmRelease) -> Iterator[Violation | Unsure]:
+def _check_values(release: HelmRelease) -> Iterator[Violation | Unsure]:
     """Report images with a floating tag in a release's values."""
     for path, value in walk(release.values):
         if not path or path[-1] not in ("image", "imageTag", "tag") or not isinstance(value, str):
             continue
-        beside = get(release.values, *path[:-1], default={})
-        if any(beside.get(each) for each in ("digest", "sha")) or is_off(release.values, path):
+        siblings = get(release.values, *path[:-1], default={})
+        if any(siblings.get(key) for key in ("digest", "sha")) or is_off(release.values, path):
             continue
         if path[-1] == "image":
             if ":" in value.rpartition("/")[2] and "://" not in value:
-                yield from _image(value, release.at(*path), str(release))
-        elif _floats(value) and ("repository" in beside or "image" in str(path[-2:]).lower()):
-            image = beside.get("repository") or beside.get("image") or ".".join(map(str, path[:-1]))
-            place, found = release.at(*path), f"image {image} with the tag {value}"
-            yield Violation(place, str(release), found, WANTED, cause=f"{place.file} {value}", habit=_IMAGES)
+                yield from _check_image(value, release.at(*path), str(release))
+        elif _is_floating(value) and ("repository" in siblings or "image" in str(path[-2:]).lower()):
+            image = siblings.get("repository") or siblings.get("image") or ".".join(map(str, path[:-1]))
+            place, message = release.at(*path), f"image {image} with the tag {value}"
+            yield Violation(
+                place, str(release), message, WANTED, cause=f"{place.file} {value}", habit=_IMAGES
+            )
 
 
-def _source(repo: Repository, one: Object) -> Iterator[Violation]:
-    if one.kind not in ("GitRepository", "OCIRepository") or one.group != "source.toolkit.fluxcd.io":
+def _check_source(repo: Repository, obj: Object) -> Iterator[Violation]:
+    if obj.kind not in ("GitRepository", "OCIRepository") or obj.group != "source.toolkit.fluxcd.io":
         return
-    url, ref = str(one.get("spec", "url", default="")), one.get("spec", "ref", default={})
+    url, ref = str(obj.get("spec", "url", default="")), obj.get("spec", "ref", default={})
     # Flux tracks this repository by branch on purpose. A source without a URL is a patch.
     if not url or address(url) in repo.addresses or ref.get("digest") or ref.get("commit"):
         return
-    semver, place = str(ref.get("semver") or ""), one.at("spec", "ref")
+    semver, place = str(ref.get("semver") or ""), obj.at("spec", "ref")
     if EXACT.fullmatch(semver) or PLACEHOLDER.search(semver):
         return
-    if one.kind == "OCIRepository":
+    if obj.kind == "OCIRepository":
         tag = str(ref.get("tag") or "latest")
-        if semver or _floats(tag):
+        if semver or _is_floating(tag):
             yield Violation(
-                place, str(one), f"the range {semver}" if semver else f"the tag {tag}", WANTED, habit=_CHARTS
+                place, str(obj), f"the range {semver}" if semver else f"the tag {tag}", WANTED, habit=_CHARTS
             )
         return
     name = str(ref.get("name") or "")
     if name.startswith("refs/heads/") or (not name and (semver or not ref.get("tag"))):
         branch = name.removeprefix("refs/heads/") or ref.get("branch") or "master"
-        floats = f"the range {semver}" if semver and not name else f"the branch {branch}"
+        revision = f"the range {semver}" if semver and not name else f"the branch {branch}"
         yield Violation(
             place,
-            str(one),
-            f"{floats} of {LOGIN.sub('', url)}",
+            str(obj),
+            f"{revision} of {LOGIN.sub('', url)}",
             "a tag or a commit",
             cause=address(url),
-            minor=not semver and _is_of_the_owner(repo, url),
+            minor=not semver and _has_same_owner(repo, url),
             habit=_BRANCHES,
         )
 
 
-def _image(image: str, place: Place, of: str) -> Iterator[Violation | Unsure]:
+def _check_image(image: str, place: Place, object_name: str) -> Iterator[Violation | Unsure]:
     last = image.rpartition("/")[2]
     name, _, tag = last.partition(":")
     if not image or "@" in image or image == "auto":  # Istio injects its own image for "auto".
@@ -168,46 +172,46 @@ def _image(image: str, place: Place, of: str) -> Iterator[Violation | Unsure]:
     if not PLACEHOLDER.search(image) and not _IMAGE_NAME.fullmatch(name):
         return  # A placeholder for a script, or a chart default.
     if "${" in tag and not last.startswith("$"):
-        yield Unsure(place, of, f"which tag the image {image} will have")
-    elif not PLACEHOLDER.search(tag or last) and (not tag or _floats(tag)):
-        found = f"image {image}" if tag else f"image {image} without a tag"
+        yield Unsure(place, object_name, f"which tag the image {image} will have")
+    elif not PLACEHOLDER.search(tag or last) and (not tag or _is_floating(tag)):
+        message = f"image {image}" if tag else f"image {image} without a tag"
         yield Violation(
             place,
-            of,
-            found,
+            object_name,
+            message,
             f"{name} with {WANTED}",
             cause=f"{folder_of(place.file) or place.file} {image}",
             habit=_IMAGES,
         )
 
 
-def _bases(repo: Repository) -> Iterator[Violation]:
+def _check_remote_bases(repo: Repository) -> Iterator[Violation]:
     """Bases and manifests that a kustomization takes from a branch of another repository."""
-    for each in repo.unread:
-        if each.cause != "address" or not each.text:
+    for unread in repo.unread:
+        if unread.cause != "address" or not unread.text:
             continue
-        found = _FETCHED.search(each.text)
-        is_git = not re.search(r"\.(?:ya?ml|json)$", each.text) and re.search(
-            r"git(?:hub|lab)\.com|\.git\b", each.text
+        match = _REVISION_IN_URL.search(unread.text)
+        is_git = not re.search(r"\.(?:ya?ml|json)$", unread.text) and re.search(
+            r"git(?:hub|lab)\.com|\.git\b", unread.text
         )
-        revision = next(filter(None, found.groups())) if found else "HEAD" if is_git else ""
-        if revision == "HEAD" or _floats(revision):
+        revision = next(filter(None, match.groups())) if match else "HEAD" if is_git else ""
+        if revision == "HEAD" or _is_floating(revision):
             # Host, owner and name of its repository.
-            source = "/".join(address(each.text).split("/")[:3])
-            said = f"{each.text} follows {revision}"
+            source = "/".join(address(unread.text).split("/")[:3])
+            message = f"{unread.text} follows {revision}"
             yield Violation(
-                each.place,
-                each.place.file,
-                said,
+                unread.place,
+                unread.place.file,
+                message,
                 "a tag or a commit",
                 cause=f"{source} {revision}",
                 habit=_BRANCHES,
             )
 
 
-def _providers(repo: Repository) -> Iterator[Violation]:
+def _check_providers(repo: Repository) -> Iterator[Violation]:
     """Report providers in a Terraform root module that have neither a version nor a lock file."""
-    locked = {str(PurePosixPath(each).parent) for each in repo.files.ending(".terraform.lock.hcl")}
+    locked = {str(PurePosixPath(lock_file).parent) for lock_file in repo.files.ending(".terraform.lock.hcl")}
     # A child module inherits the provider versions of its caller.
     locked |= {
         join(folder_of(block.file), source) or "."
@@ -216,17 +220,17 @@ def _providers(repo: Repository) -> Iterator[Violation]:
     }
     for block in repo.blocks:
         folder = str(PurePosixPath(block.file).parent)
-        if block.kind != "terraform" or folder in locked or _OF_MODULES.search(folder):
+        if block.kind != "terraform" or folder in locked or _MODULE_FOLDER.search(folder):
             continue
         for required in block.inner("required_providers"):
-            for name, given in required.body.items():
-                if isinstance(given, dict) and not get(given, "version"):
+            for name, requirement in required.body.items():
+                if isinstance(requirement, dict) and not get(requirement, "version"):
                     place = required.at(name)
-                    found = "no version, and no lock file beside it"
+                    message = "no version, and no lock file beside it"
                     yield Violation(
                         place,
                         f"provider {name} of {folder}",
-                        found,
+                        message,
                         "a version, or a lock file in git",
                         cause=block.file,
                         habit="providers",

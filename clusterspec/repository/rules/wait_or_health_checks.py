@@ -12,12 +12,12 @@ from clusterspec.repository.rules import _graph
 def check(repo: Repository) -> Iterator[Violation]:
     """Report Kustomizations whose healthChecks Flux ignores because ``wait: true`` is set."""
     for cluster in repo.clusters:
-        for one in cluster.kustomizations:
-            if one.wait and one.health_checks:
-                count = len(one.health_checks)
+        for kustomization in cluster.kustomizations:
+            if kustomization.wait and kustomization.health_checks:
+                count = len(kustomization.health_checks)
                 yield Violation(
-                    one.object.at("spec", "healthChecks"),
-                    str(one),
+                    kustomization.object.at("spec", "healthChecks"),
+                    str(kustomization),
                     f"wait: true, and {count} health check{'s' * (count != 1)} that Flux therefore ignores",
                     "wait without healthChecks, or healthChecks without wait",
                 )

@@ -18,46 +18,57 @@ SATISFIES = "dhcp: false on the interface that has an address"
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report interfaces and Terraform modules that set a static address but leave DHCP enabled."""
-    for at, path, value in _machines.values(repo):
+    for locate, path, value in _machines.values(repo):
         interfaces = path[-1:] in {("interfaces",), ("networkInterfaces",)}
         for number, interface in enumerate(maps(value) if interfaces else ()):
             if interface.get("addresses") and interface.get("dhcp") is True:
                 name = str(interface.get("interface") or interface.get("deviceSelector") or number)
                 yield Violation(
-                    at(*path, number, "dhcp"), f"interface {name}", "an address, and dhcp: true", SATISFIES
+                    locate(*path, number, "dhcp"),
+                    f"interface {name}",
+                    "an address, and dhcp: true",
+                    SATISFIES,
                 )
-    yield from _terraform(repo)
+    yield from _check_terraform(repo)
 
 
-def _terraform(repo: Repository) -> Iterator[Violation]:
+def _check_terraform(repo: Repository) -> Iterator[Violation]:
     """Report modules that put a static address in the machine image without disabling DHCP."""
-    for folder, texts in _folders(repo).items():
-        whole = "\n".join(text for _, text in texts)
-        if "addresses" not in whole or "talos_machine_configuration" not in whole or not STATIC.search(whole):
+    for folder, texts in _collect_module_texts(repo).items():
+        module_text = "\n".join(text for _, text in texts)
+        if (
+            "addresses" not in module_text
+            or "talos_machine_configuration" not in module_text
+            or not STATIC.search(module_text)
+        ):
             continue
-        said = [(place, found[1]) for place, text in texts for found in DHCP.finditer(text)]
-        wrong = next((place for place, value in said if value == "true"), None)
-        if wrong:
+        dhcp_settings = [(place, match[1]) for place, text in texts for match in DHCP.finditer(text)]
+        enabled_at = next((place for place, value in dhcp_settings if value == "true"), None)
+        if enabled_at:
             yield Violation(
-                wrong, f"module {folder}", "dhcp = true, and the image has the address", SATISFIES
+                enabled_at, f"module {folder}", "dhcp = true, and the image has the address", SATISFIES
             )
-        elif not said:
+        elif not dhcp_settings:
             yield Violation(
                 texts[0][0], f"module {folder}", "DHCP is left on, and the image has the address", SATISFIES
             )
 
 
-def _folders(repo: Repository) -> dict[str, list[tuple[Place, str]]]:
+def _collect_module_texts(repo: Repository) -> dict[str, list[tuple[Place, str]]]:
     """Return the labels, strings and attributes of each Terraform block, grouped by folder."""
-    found: dict[str, list[tuple[Place, str]]] = {}
+    texts: dict[str, list[tuple[Place, str]]] = {}
     for block in repo.blocks:
-        lines = [f"{'.'.join(map(str, block.labels))}", _layers.text_of(block), _keys(block.body)]
+        lines = [
+            f"{'.'.join(map(str, block.labels))}",
+            _layers.text_of(block),
+            _format_attributes(block.body),
+        ]
         place = Place(block.file, block.line)
-        found.setdefault(str(PurePosixPath(block.file).parent), []).append((place, "\n".join(lines)))
-    return found
+        texts.setdefault(str(PurePosixPath(block.file).parent), []).append((place, "\n".join(lines)))
+    return texts
 
 
-def _keys(body: object) -> str:
+def _format_attributes(body: object) -> str:
     """Format a block's attributes as ``key = value`` lines, as in Terraform."""
     return "\n".join(
         f"{path[-1]} = {'' if isinstance(value, dict | list) else str(value).lower()}"
