@@ -61,7 +61,7 @@ class Synced:
 
 
 def is_application(obj: Object) -> bool:
-    """Whether it is an Application or an ApplicationSet."""
+    """Whether an object is an Application or an ApplicationSet."""
     return obj.group == GROUP and obj.kind in ("Application", "ApplicationSet")
 
 

@@ -186,11 +186,11 @@ def _list_git_files(root: Path) -> list[str]:
 
 
 def _walk_files(root: Path, refused: dict[str, Unread]) -> Iterator[str]:
-    def closed(error: OSError) -> None:
+    def record_error(error: OSError) -> None:
         name = Path(error.filename).relative_to(root).as_posix()
         refused[name] = Unread(Place(name), "yaml", f"it cannot be opened: {error.strerror}")
 
-    for folder, subfolders, files in os.walk(root, onerror=closed):
+    for folder, subfolders, files in os.walk(root, onerror=record_error):
         if "pyvenv.cfg" in files:
             subfolders.clear()
             continue

@@ -28,7 +28,7 @@ class Part:
 
     @property
     def single(self) -> bool:
-        """Whether it is one address."""
+        """Whether the range is a single address."""
         return self.ends is not None and self.ends[0] == self.ends[1]
 
 
