@@ -153,11 +153,11 @@ class Renderer:
         if f"{folder}/" not in self._staged:
             self._staged.add(f"{folder}/")
             place.parent.mkdir(parents=True, exist_ok=True)
-        kept = self.known.harmless(folder) if self.known.names.get(folder) == name else None
-        if kept is None:
+        sanitized = self.known.harmless(folder) if self.known.names.get(folder) == name else None
+        if sanitized is None:
             place.symlink_to(self._files.root.absolute() / self._files.copies.get(name, name))
         else:
-            _write(place, kept)
+            _write(place, sanitized)
 
     def _components(self, folder: str, spec: Mapping[str, Any]) -> list[str]:
         components = [join(folder, str(component)) for component in get(spec, "components", default=[])]
@@ -196,8 +196,8 @@ class Renderer:
         components = [f"{up or f'../{COPY}/'}{entry}" for entry in self._components(folder, spec)]
         if folder not in self.known.documents or not _apply_overrides({}, spec, components):
             return staged
-        own = self.known.harmless(folder) or plain(self.known.documents[folder].body)
-        changed = _apply_overrides(own, spec, components)
+        original = self.known.harmless(folder) or plain(self.known.documents[folder].body)
+        changed = _apply_overrides(original, spec, components)
         name = f"{staged}.flux-{hashlib.sha256(json.dumps(changed).encode()).hexdigest()[:12]}"
         twin = self.scratch / name
         if not twin.exists():
