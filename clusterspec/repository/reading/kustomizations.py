@@ -212,7 +212,7 @@ class Index:
             shape = tuple("*" if isinstance(step, int) else step.lower() for step in steps)
             if len(shape) == 1 and shape[0] in _HELM:
                 parsed.dropped.append(steps)
-                parsed.unread += _charts(document, str(steps[0]))
+                parsed.unread += _list_remote_charts(document, str(steps[0]))
             elif (role := _FIELDS.get(shape)) and isinstance(value, str):
                 reference = value.split("=", 1)[-1] if shape[-2:] == ("files", "*") else value
                 unread = self._record_entry(parsed, folder, reference, role, document.at(*steps))
@@ -317,7 +317,7 @@ def _parse_bodies(text: str) -> list[Any]:
     return [document.body for document in yamls.documents("", text)[0]]
 
 
-def _charts(document: Document, key: str) -> Iterator[Unread]:
+def _list_remote_charts(document: Document, key: str) -> Iterator[Unread]:
     for index, chart in enumerate(get(document.body, key, default=[])):
         name = str(get(chart, "name") or get(chart, "chartName"))
         reason = f"the Helm chart {name} is rendered by Kustomize from elsewhere, and nothing is fetched"

@@ -88,7 +88,7 @@ class Variables:
         if value is None or None in arguments:
             return None, offset + 1
         operands = [argument or "" for argument in arguments]
-        return str(len(value.encode())) if length else _applied(operator, value, operands), offset + 1
+        return str(len(value.encode())) if length else _apply_operator(operator, value, operands), offset + 1
 
     def _parse_argument(
         self, text: str, offset: int, depth: int, ends: str, operator: str
@@ -107,7 +107,7 @@ class Variables:
         return None if None in parts else "".join(filter(None, parts)), offset
 
 
-def _applied(operator: str, value: str, arguments: list[str]) -> str:
+def _apply_operator(operator: str, value: str, arguments: list[str]) -> str:
     match operator[:1]:
         case "," | "^":
             change = str.lower if operator[0] == "," else str.upper

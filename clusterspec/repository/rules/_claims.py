@@ -29,10 +29,10 @@ class Claim:
 
 def claims(repo: Repository) -> Iterator[Claim]:
     """Return the PVCs that are applied to a cluster, or all PVCs if the repository defines no cluster."""
-    return iter(repo.once("claims", lambda: tuple(_claims(repo))))
+    return iter(repo.once("claims", lambda: tuple(_collect_claims(repo))))
 
 
-def _claims(repo: Repository) -> Iterator[Claim]:
+def _collect_claims(repo: Repository) -> Iterator[Claim]:
     for obj in (*repo.objects, *repo.charted):
         yield from _claims_in_object(obj)
     for release in repo.releases:
