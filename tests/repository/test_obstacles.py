@@ -26,4 +26,4 @@ def test_a_health_check_is_no_obstacle_where_flux_ignores_it(tmp_path):
 
 def test_settings_that_cannot_be_read_are_said(tmp_path):
     (tmp_path / "clusterspec-decisions.toml").write_text("enable = ")
-    assert obstacles.of(tmp_path)[0].startswith("not judged: ")
+    assert obstacles.of(tmp_path)[0].startswith("not checked: ")

@@ -87,12 +87,12 @@ def test_a_waiver_is_valid_on_its_last_day(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("text", "why"),
     [
-        ("waiver = 1", "each waiver is a table"),
+        ("waiver = 1", "each waiver must be a [[waiver]] table"),
         ('[[waiver]]\nrule = "a"\n', "'expires' is missing"),
         (waiver("a", "b") + 'until = "x"\n', "the key 'until' is not known"),
         (waiver("a", "b").replace('"known"', '" "'), "'reason' is missing"),
         (waiver("a", "b").replace("2026-06-30", '"2026-06-30"'), "'expires' is missing, or is not a date"),
-        ("[[waiver]\n", "it is not TOML"),
+        ("[[waiver]\n", "it cannot be read as TOML"),
         ("[waivers]\n", "the key 'waivers' is not known"),
     ],
 )

@@ -81,10 +81,10 @@ def test_a_baseline_accepts_what_there_is_and_nothing_new(run, tmp_path):
         ({}, "--write-baseline", "no baseline is written: there is nothing to judge"),
         ({}, "--enable=only-dns", "did you mean only-dns01?"),
         ({"clusterspec-decisions.toml": 'disable = ["one-ownr"]'}, "", "did you mean one-owner?"),
-        ({"clusterspec-decisions.toml": 'enable = "all"'}, "", "'enable' is not a list of texts"),
+        ({"clusterspec-decisions.toml": 'enable = "all"'}, "", "'enable' is not a list of strings"),
         ({"clusterspec-decisions.toml": "schema = 2"}, "", "this version reads up to 1"),
         ({"clusterspec-waivers.toml": "schema = 2"}, "", "this version reads up to 1"),
-        ({"clusterspec-baseline.toml": "findings = [1]"}, "", "it is no baseline"),
+        ({"clusterspec-baseline.toml": "findings = [1]"}, "", "not a valid baseline"),
     ],
 )
 def test_bad_input_gets_one_error(run, files, words, why):
