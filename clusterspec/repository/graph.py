@@ -1,4 +1,4 @@
-"""The Kustomizations of a cluster as a graph: how deep each stands, and which chain takes longest."""
+"""The dependency graph of a cluster's Flux Kustomizations, with depths and the critical path."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ Key = tuple[str, str]
 class Node:
     """One Kustomization.
 
-    ``depth`` counts the dependencies that come before it one after the other, from 0. ``missing`` names one that is
-    depended on and is not there. ``seconds`` is how long Flux waits for it at most.
+    ``depth`` is the length of its longest dependency chain, from 0. ``missing`` marks a dependency that does not
+    exist. ``seconds`` is its effective timeout.
     """
 
     name: str
@@ -29,9 +29,9 @@ class Node:
 
 @dataclass(frozen=True, slots=True)
 class Graph:
-    """The graph of one cluster. ``edges`` go from what must be ready to what waits for it.
+    """The graph of one cluster. ``edges`` go from a dependency to its dependent.
 
-    ``critical`` is the chain whose timeouts add up to the most, in its order; ``seconds`` is that sum.
+    ``critical`` is the path with the largest sum of timeouts, in order, and ``seconds`` is that sum.
     """
 
     cluster: str
@@ -42,66 +42,77 @@ class Graph:
 
 
 def of(cluster: Cluster) -> Graph:
-    """Draw the graph of a cluster; its root, which yields all the others, is not among them."""
-    members = {one.key: one for one in cluster.kustomizations if one.key != cluster.root.key}
-    wants = {key: [(each.namespace, each.name) for each in one.depends_on] for key, one in members.items()}
-    missing = {target for targets in wants.values() for target in targets if target not in members}
-    everything: dict[Key, list[Key]] = {**wants, **{key: [] for key in missing}}
-    order, cyclic = _ordered(everything)
-    waits = {key: _patience(members.get(key)) for key in everything}
+    """Build the dependency graph of a cluster, without its root Kustomization."""
+    members = {
+        kustomization.key: kustomization
+        for kustomization in cluster.kustomizations
+        if kustomization.key != cluster.root.key
+    }
+    dependencies = {
+        key: [(reference.namespace, reference.name) for reference in kustomization.depends_on]
+        for key, kustomization in members.items()
+    }
+    missing = {target for targets in dependencies.values() for target in targets if target not in members}
+    nodes: dict[Key, list[Key]] = {**dependencies, **{key: [] for key in missing}}
+    order, cyclic = _sort_topologically(nodes)
+    timeouts = {key: _effective_timeout(members.get(key)) for key in nodes}
     depth: dict[Key, int] = {}
-    whole: dict[Key, float] = {}
-    through: dict[Key, Key | None] = {}
+    total_seconds: dict[Key, float] = {}
+    predecessors: dict[Key, Key | None] = {}
     for key in order:
-        before = [each for each in everything[key] if each in depth]
-        depth[key] = 1 + max((depth[each] for each in before), default=-1)
-        through[key] = max(before, key=lambda each: (whole[each], each), default=None)
-        whole[key] = waits[key] + (whole[came] if (came := through[key]) is not None else 0)
-    chain = _chain(whole, through)
-    names = {key: _name(key, everything) for key in everything}
+        before = [node for node in nodes[key] if node in depth]
+        depth[key] = 1 + max((depth[node] for node in before), default=-1)
+        predecessors[key] = max(before, key=lambda node: (total_seconds[node], node), default=None)
+        total_seconds[key] = timeouts[key] + (
+            total_seconds[predecessor] if (predecessor := predecessors[key]) is not None else 0
+        )
+    chain = _find_critical_path(total_seconds, predecessors)
+    names = {key: _display_name(key, nodes) for key in nodes}
     return Graph(
         cluster=cluster.name,
         nodes=tuple(
-            Node(names[key], depth[key], waits[key], key in chain, key in missing, key in cyclic)
-            for key in sorted(everything, key=lambda each: (depth[each], names[each]))
+            Node(names[key], depth[key], timeouts[key], key in chain, key in missing, key in cyclic)
+            for key in sorted(nodes, key=lambda node: (depth[node], names[node]))
         ),
-        edges=tuple(sorted((names[target], names[key]) for key in everything for target in everything[key])),
+        edges=tuple(sorted((names[target], names[key]) for key in nodes for target in nodes[key])),
         critical=tuple(names[key] for key in chain),
-        seconds=whole[chain[-1]] if chain else 0.0,
+        seconds=total_seconds[chain[-1]] if chain else 0.0,
     )
 
 
-def _ordered(wants: Mapping[Key, Iterable[Key]]) -> tuple[list[Key], frozenset[Key]]:
-    """What comes before what; those on a cycle come last, in the order of their names."""
-    wants = {key: list(targets) for key, targets in wants.items()}
+def _sort_topologically(dependencies: Mapping[Key, Iterable[Key]]) -> tuple[list[Key], frozenset[Key]]:
+    """Return the nodes in dependency order, breaking cycles, and the set of nodes that are on a cycle."""
+    dependencies = {key: list(targets) for key, targets in dependencies.items()}
     cyclic: set[Key] = set()
     while True:
         try:
-            order = list(graphlib.TopologicalSorter(wants).static_order())
-        except graphlib.CycleError as found:
-            round_trip: list[Key] = found.args[1]
-            cyclic.update(round_trip)
+            order = list(graphlib.TopologicalSorter(dependencies).static_order())
+        except graphlib.CycleError as error:
+            cycle: list[Key] = error.args[1]
+            cyclic.update(cycle)
             # In the cycle of the sorter, each node depends on the one before it.
-            wants[round_trip[1]] = [each for each in wants[round_trip[1]] if each != round_trip[0]]
+            dependencies[cycle[1]] = [node for node in dependencies[cycle[1]] if node != cycle[0]]
             continue
         return order, frozenset(cyclic)
 
 
-def _patience(one: FluxKustomization | None) -> float:
+def _effective_timeout(kustomization: FluxKustomization | None) -> float:
     """How long Flux waits for a Kustomization at most: its timeout, which is its interval when none is given."""
-    return 0.0 if one is None else one.timeout or one.interval or 0.0
+    return 0.0 if kustomization is None else kustomization.timeout or kustomization.interval or 0.0
 
 
-def _chain(whole: Mapping[Key, float], through: Mapping[Key, Key | None]) -> list[Key]:
+def _find_critical_path(
+    total_seconds: Mapping[Key, float], predecessors: Mapping[Key, Key | None]
+) -> list[Key]:
     chain: list[Key] = []
-    at = max(whole, key=lambda each: (whole[each], each), default=None)
-    while at is not None:
-        chain.append(at)
-        at = through[at]
+    current = max(total_seconds, key=lambda node: (total_seconds[node], node), default=None)
+    while current is not None:
+        chain.append(current)
+        current = predecessors[current]
     return chain[::-1]
 
 
-def _name(key: Key, everything: Iterable[Key]) -> str:
-    """The name alone, unless there are several of it or it lives in another namespace than most."""
-    same = [each for each in everything if each[1] == key[1]]
-    return key[1] if len(same) == 1 else "/".join(key)
+def _display_name(key: Key, nodes: Iterable[Key]) -> str:
+    """Return the name of a node, with the namespace only if the name is ambiguous."""
+    same_name = [node for node in nodes if node[1] == key[1]]
+    return key[1] if len(same_name) == 1 else "/".join(key)

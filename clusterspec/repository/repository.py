@@ -1,4 +1,4 @@
-"""A repository as it was read: everything that rules may ask."""
+"""The parsed and rendered content of a repository, which is the input of every rule."""
 
 from __future__ import annotations
 
@@ -24,18 +24,22 @@ T = TypeVar("T")
 
 @dataclass(frozen=True)
 class Repository:
-    """Everything that was read.
+    """The parsed and rendered content of a repository.
 
-    ``documents`` are all YAML documents as written, but for definitions of kinds (they are schema, and long).
-    ``objects`` are those of Kubernetes as they reach a cluster, of all clusters; ``written`` those as written, rendered
-    or not. ``clusters`` are what Flux is rooted in: rules about one cluster go through them, because a repository may
-    describe several. ``renders`` are all results of Kustomize, those of folders that Flux does not know included.
-
-    ``unused`` and ``unused_releases`` lie beside what Flux and Argo CD apply. ``foreign`` are the sources of
-    Applications in other repositories, ``addresses`` those of this one. ``synced`` is what each source of an
-    Application yields. ``earlier`` is the same repository before a change, if it is compared with one. ``provided``
-    are patterns of the objects that, as its owner says, get into the cluster by other means. ``supplies`` tell
-    what the sources of each cluster deliver.
+    Attributes:
+        documents: All YAML documents as written, except CRDs, which are long and mostly schema.
+        written: All Kubernetes objects as written, before rendering.
+        renders: All Kustomize results, including folders that Flux does not apply.
+        clusters: One entry per Flux root. A repository may describe several clusters.
+        objects: The rendered objects of all clusters.
+        unused: Objects that neither Flux nor Argo CD applies.
+        unused_releases: Helm releases that neither Flux nor Argo CD applies.
+        foreign: Argo CD sources that point to other repositories.
+        addresses: The URLs of this repository.
+        synced: The output of each Argo CD source.
+        supplies: The Flux source artifacts of each cluster.
+        earlier: The same repository before a change, when comparing with an earlier commit.
+        provided: Glob patterns of objects that the owner declares are created by other means.
     """
 
     root: Path
@@ -64,7 +68,7 @@ class Repository:
     _once: dict[str, Any] = field(default_factory=dict[str, Any], compare=False, repr=False)
 
     def once(self, name: str, make: Callable[[], T]) -> T:
-        """What ``make`` returns, made once for this repository: what several rules want to go through."""
+        """Compute a value once per repository and cache it under ``name``, so that rules can share it."""
         if name not in self._once:
             self._once[name] = make()
         return self._once[name]
@@ -72,13 +76,15 @@ class Repository:
     @property
     def charted(self) -> tuple[Object, ...]:
         """The objects of the charts in the repository."""
-        return tuple(one for each in self.releases for one in each.rendered or ())
+        return tuple(obj for release in self.releases for obj in release.rendered or ())
 
     @property
     def manifests(self) -> tuple[Object, ...]:
         """All objects, whether anything applies them or not: rendered where they can be, else as written."""
-        of_charts = (one for each in self.unused_releases for one in each.rendered or ())
-        return self.once("manifests", lambda: (*self.objects, *self.charted, *self.unused, *of_charts))
+        unused_chart_objects = (obj for release in self.unused_releases for obj in release.rendered or ())
+        return self.once(
+            "manifests", lambda: (*self.objects, *self.charted, *self.unused, *unused_chart_objects)
+        )
 
     def is_provided(self, name: str) -> bool:
         """Whether an object, such as "Secret shop/login", gets into the cluster by other means."""
@@ -86,9 +92,9 @@ class Repository:
 
     def releases_in(self, cluster: Cluster) -> Iterator[HelmRelease]:
         """The HelmReleases that Flux applies to a cluster."""
-        applied = {id(each) for each in cluster.kinds("HelmRelease")}
-        return (each for each in self.releases if id(each.object) in applied)
+        applied = {id(obj) for obj in cluster.kinds("HelmRelease")}
+        return (release for release in self.releases if id(release.object) in applied)
 
     def kinds(self, *kinds: str) -> tuple[Object, ...]:
         """The objects of these kinds, as they reach a cluster."""
-        return tuple(each for each in self.objects if each.kind in kinds)
+        return tuple(obj for obj in self.objects if obj.kind in kinds)

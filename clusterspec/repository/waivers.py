@@ -40,7 +40,7 @@ _HEADER = re.compile(r"^\s*\[\[\s*[\"']?waiver[\"']?\s*\]\]")
 
 @dataclass(frozen=True, slots=True)
 class Waiver:
-    """One waiver. ``place`` is where it stands."""
+    """One waiver. ``place`` is its location in the waivers file."""
 
     place: Place
     rule: str
@@ -63,7 +63,7 @@ class WaiverProblem:
 
 @dataclass(frozen=True, slots=True)
 class Waivers:
-    """All that is permitted: the waivers of a file, the findings of a baseline, and patterns of excluded files.
+    """All accepted findings: explicit waivers, baseline entries and patterns of excluded files.
 
     ``earlier`` are the findings of the commit that a change is compared with, by ``baseline.identity``.
     """
@@ -82,62 +82,66 @@ class Waivers:
         return self._find(UNREAD, unread.object)
 
     def _find(self, rule: str, name: str) -> Waiver | None:
-        matching = (each for each in self.waivers if each.rule == rule)
-        return next((each for each in matching if fnmatch.fnmatchcase(name, each.object)), None)
+        matching = (waiver for waiver in self.waivers if waiver.rule == rule)
+        return next((waiver for waiver in matching if fnmatch.fnmatchcase(name, waiver.object)), None)
 
     def problems(
         self, used: Iterable[Waiver], known: Iterable[str], today: date
     ) -> tuple[WaiverProblem, ...]:
-        """Waivers that expired, that name no rule, or that nothing needed."""
-        return tuple(sorted(self._problems(frozenset(used), frozenset(known), today)))
+        """Return the waivers that are expired, unused, or name an unknown rule."""
+        return tuple(sorted(self._find_problems(frozenset(used), frozenset(known), today)))
 
-    def _problems(
+    def _find_problems(
         self, used: frozenset[Waiver], known: frozenset[str], today: date
     ) -> Iterator[WaiverProblem]:
-        for each in self.waivers:
-            name = f"{each.rule} for {each.object}"
-            if each.rule not in (UNREAD, *OF_A_CHANGE, *known):
-                yield WaiverProblem(each.place, name, "names a rule that does not exist")
-            elif each.expires < today:
-                yield WaiverProblem(each.place, name, f"expired on {each.expires}: mend it, or decide anew")
-            elif each not in used and each.rule not in OF_A_CHANGE:
-                yield WaiverProblem(each.place, name, "is not needed any more: take it away")
+        for waiver in self.waivers:
+            name = f"{waiver.rule} for {waiver.object}"
+            if waiver.rule not in (UNREAD, *OF_A_CHANGE, *known):
+                yield WaiverProblem(waiver.place, name, "names a rule that does not exist")
+            elif waiver.expires < today:
+                yield WaiverProblem(
+                    waiver.place,
+                    name,
+                    f"expired on {waiver.expires}: fix the violation, or extend the waiver",
+                )
+            elif waiver not in used and waiver.rule not in OF_A_CHANGE:
+                yield WaiverProblem(waiver.place, name, "is not needed any more: remove it")
 
 
 def load(path: Path, shown: str) -> Waivers:
     """Read a file of waivers; ``shown`` is its name in messages. Raises ``stored.BadFile``."""
     document, text = stored.toml(path, shown, FORMAT)
     lines = [number for number, line in enumerate(text.split("\n"), 1) if _HEADER.match(line)]
-    wrong = [
+    errors = [
         f"{shown}: the key {key!r} is not known{stored.meant(key, ['waiver'])}"
         for key in document
         if key != "waiver"
     ]
-    listed = document.get("waiver", [])
+    tables = document.get("waiver", [])
     if (
-        not isinstance(listed, list)
-        or len(lines) != len(listed)
-        or not all(isinstance(each, dict) for each in listed)
+        not isinstance(tables, list)
+        or len(lines) != len(tables)
+        or not all(isinstance(entry, dict) for entry in tables)
     ):
-        raise stored.BadFile(f"{shown}: each waiver is a table under a line [[waiver]]")
-    found: list[Waiver] = []
-    for at, table in zip(lines, listed, strict=True):
-        if complaints := list(_complaints(table)):
-            wrong += [f"{shown}:{at}: {each}" for each in complaints]
+        raise stored.BadFile(f"{shown}: each waiver must be a [[waiver]] table")
+    waivers: list[Waiver] = []
+    for line_number, table in zip(lines, tables, strict=True):
+        if table_errors := list(_validate_waiver(table)):
+            errors += [f"{shown}:{line_number}: {error}" for error in table_errors]
         else:
-            found.append(Waiver(Place(shown, at), **table))
-    if wrong:
-        raise stored.BadFile("\n".join(wrong))
-    return Waivers(tuple(found))
+            waivers.append(Waiver(Place(shown, line_number), **table))
+    if errors:
+        raise stored.BadFile("\n".join(errors))
+    return Waivers(tuple(waivers))
 
 
-def _complaints(table: dict[str, Any]) -> Iterator[str]:
+def _validate_waiver(table: dict[str, Any]) -> Iterator[str]:
     for key in table:
         if key not in _KEYS:
             yield f"the key {key!r} is not known; a waiver has {', '.join(_KEYS)}{stored.meant(key, _KEYS)}"
     for key in _KEYS[:-1]:
         if not isinstance(table.get(key), str) or not table[key].strip():
-            yield f"{key!r} is missing, or is not a text"
+            yield f"{key!r} is missing, or is not a string"
     expires = table.get("expires")
     if not isinstance(expires, date) or isinstance(expires, datetime):
         yield "'expires' is missing, or is not a date (2030-06-30)"

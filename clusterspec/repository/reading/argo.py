@@ -1,4 +1,4 @@
-"""Argo CD: the sources of Applications, and of those that an ApplicationSet stands for."""
+"""Read the sources of Argo CD Applications, including the Applications that an ApplicationSet generates."""
 
 from __future__ import annotations
 
@@ -23,9 +23,10 @@ GROUP = "argoproj.io"
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """One source of an Application. ``steps`` lead to it; ``body`` has a generator's parameters put in.
+    """One source of an Application.
 
-    So has ``application``, which is the whole Application.
+    ``steps`` is the source's field path in the manifest. ``body`` is the source and ``application`` the whole
+    Application, both with generator parameters substituted.
     """
 
     object: Object
@@ -51,7 +52,7 @@ class Source:
 
 @dataclass(frozen=True, slots=True)
 class Synced:
-    """What one source of an Application yields: objects, or a release. Not ``whole``: some of it is unread."""
+    """The objects or Helm release that one source yields. ``whole`` is false if part of it was unreadable."""
 
     source: Source
     objects: tuple[Object, ...] = field(default=(), repr=False)
@@ -59,27 +60,31 @@ class Synced:
     whole: bool = True
 
 
-def is_application(one: Object) -> bool:
-    """Whether it is an Application or an ApplicationSet."""
-    return one.group == GROUP and one.kind in ("Application", "ApplicationSet")
+def is_application(obj: Object) -> bool:
+    """Whether an object is an Application or an ApplicationSet."""
+    return obj.group == GROUP and obj.kind in ("Application", "ApplicationSet")
 
 
-def sources(one: Object, folders: Iterable[str], files: Files | None = None) -> Iterator[Source]:
-    """The sources of an object. What the repository does not tell of a set stays a template, with ``OPEN``."""
-    top = ("spec", "template") if one.kind == "ApplicationSet" else ()
-    count = len(one.get(*top, "spec", "sources", default=[]))
-    places = [(*top, "spec", "sources", at) for at in range(count)] or [(*top, "spec", "source")]
-    for parameters in Generators(folders, files).parameters(one.get("spec", "generators")) if top else [{}]:
-        application = filled(one.get(*top, default={}), parameters)
-        name = str(get(application, "metadata", "name", default=one.name))
+def sources(obj: Object, folders: Iterable[str], files: Files | None = None) -> Iterator[Source]:
+    """Yield the sources of an Application or ApplicationSet. Unresolved template actions keep their ``{{``."""
+    template_path = ("spec", "template") if obj.kind == "ApplicationSet" else ()
+    count = len(obj.get(*template_path, "spec", "sources", default=[]))
+    places = [(*template_path, "spec", "sources", index) for index in range(count)] or [
+        (*template_path, "spec", "source")
+    ]
+    for parameters in (
+        Generators(folders, files).parameters(obj.get("spec", "generators")) if template_path else [{}]
+    ):
+        application = filled(obj.get(*template_path, default={}), parameters)
+        name = str(get(application, "metadata", "name", default=obj.name))
         namespace = str(get(application, "spec", "destination", "namespace", default=""))
         for steps in places:
-            if body := get(application, *steps[len(top) :], default={}):
-                yield Source(one, steps, body, name, "" if OPEN in namespace else namespace, application)
+            if body := get(application, *steps[len(template_path) :], default={}):
+                yield Source(obj, steps, body, name, "" if OPEN in namespace else namespace, application)
 
 
 def takes(source: Source, file: str) -> bool:
-    """Whether a source that is a plain folder takes a file."""
+    """Whether a directory source includes a file."""
     directory = get(source.body, "directory", default={})
     if folder_of(file) != source.path and not (
         directory.get("recurse") is True and within(file, source.path)
@@ -98,37 +103,41 @@ def _matches(file: str, pattern: str) -> bool:
 
 
 def changes(source: Source) -> dict[str, Any]:
-    """What a source changes in a kustomization, in the words of Flux."""
-    given = get(source.body, "kustomize", default={})
-    spec = {key: given[key] for key in ("components", "namePrefix", "nameSuffix", "patches") if key in given}
-    if "namespace" in given:
-        spec["targetNamespace"] = given["namespace"]
-    if images := get(given, "images", default=[]):
-        spec["images"] = [_image(str(each)) for each in images]
+    """Translate a source's Kustomize overrides to the fields of a Flux Kustomization spec."""
+    overrides = get(source.body, "kustomize", default={})
+    spec = {
+        key: overrides[key]
+        for key in ("components", "namePrefix", "nameSuffix", "patches")
+        if key in overrides
+    }
+    if "namespace" in overrides:
+        spec["targetNamespace"] = overrides["namespace"]
+    if images := get(overrides, "images", default=[]):
+        spec["images"] = [_parse_image_override(str(image)) for image in images]
     return spec
 
 
-def _image(said: str) -> dict[str, str]:
+def _parse_image_override(override: str) -> dict[str, str]:
     """An override of the form ``[old=]name[:tag][@digest]``."""
-    old, _, new = said.rpartition("=")
+    old, _, new = override.rpartition("=")
     new, _, digest = new.partition("@")
     name, tag = new.rsplit(":", 1) if ":" in base_of(new) else (new, "")
-    found = {"name": re.sub(r":[^/]*$", "", old) or name, "newName": name, "newTag": tag, "digest": digest}
-    return {key: value for key, value in found.items() if value}
+    fields = {"name": re.sub(r":[^/]*$", "", old) or name, "newName": name, "newTag": tag, "digest": digest}
+    return {key: value for key, value in fields.items() if value}
 
 
 def value_files(source: Source) -> Iterator[tuple[str, Place]]:
     """The files of values that are in a Git repository: beside the chart, or in another source (``$name/…``)."""
-    for at, each in enumerate(get(source.body, "helm", "valueFiles", default=[])):
-        said = str(each)
-        if said.startswith(("$", "/")):
-            yield join("", said.partition("/")[2]), source.at("helm", "valueFiles", at)
+    for index, entry in enumerate(get(source.body, "helm", "valueFiles", default=[])):
+        path = str(entry)
+        if path.startswith(("$", "/")):
+            yield join("", path.partition("/")[2]), source.at("helm", "valueFiles", index)
         elif not source.text("chart"):
-            yield join(source.path, said), source.at("helm", "valueFiles", at)
+            yield join(source.path, path), source.at("helm", "valueFiles", index)
 
 
 def has_open_values(source: Source) -> bool:
-    """Whether an action of an ApplicationSet that was not understood stands for whole lines of the values."""
+    """Whether an unresolved ApplicationSet template action generates whole lines of the Helm values."""
     lines = str(get(source.body, "helm", "values", default="")).splitlines()
     return source.object.kind == "ApplicationSet" and any(line.lstrip().startswith(OPEN) for line in lines)
 
@@ -147,14 +156,16 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
             # Lines that a generator has put in are not lines of this file.
             has_its_lines = written.count("\n") == helm[key].count("\n")
             layers += (
-                layer if has_its_lines else Layer(layer.values, partial(_only, place))
+                layer if has_its_lines else Layer(layer.values, partial(_fixed_place, place))
                 for layer in charts.of_text(helm[key], place)
             )
-    for at, each in enumerate(maps(helm.get("parameters"))):
-        value = each.get("value")
-        if not each.get("forceString"):
+    for index, parameter in enumerate(maps(helm.get("parameters"))):
+        value = parameter.get("value")
+        if not parameter.get("forceString"):
             value = {"true": True, "false": False}.get(str(value), value)
-        layers.append(charts.of_setting(str(each.get("name")), value, source.at("helm", "parameters", at)))
+        layers.append(
+            charts.of_setting(str(parameter.get("name")), value, source.at("helm", "parameters", index))
+        )
     return charts.asked(
         source.object,
         source.path if local else source.text("chart") or base_of(source.text("repoURL")),
@@ -167,5 +178,5 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
     )
 
 
-def _only(place: Place, *_: str | int) -> Place:
+def _fixed_place(place: Place, *_: str | int) -> Place:
     return place

@@ -1,4 +1,4 @@
-"""Flux: its Kustomizations, and which of them a cluster really has."""
+"""Typed models of Flux Kustomizations and of the clusters that apply them."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ GROUP = "kustomize.toolkit.fluxcd.io"
 
 @dataclass(frozen=True, slots=True)
 class Reference:
-    """A name that stands for another object, and where it is written."""
+    """A reference to another object, with the file and line where it is written."""
 
     kind: str
     namespace: str
@@ -29,11 +29,11 @@ class Reference:
 
 @dataclass(frozen=True, slots=True)
 class FluxKustomization:
-    """A Kustomization of Flux.
+    """A Flux Kustomization.
 
     ``path`` is its folder in the repository, "" for the root, ``None`` when its source is another repository or the
     path is not known. ``timeout`` and ``interval`` are seconds; ``None`` when not given (Flux then waits for
-    ``interval``). ``rooted`` tells whether a cluster really has it.
+    ``interval``). ``rooted`` tells whether it is reachable from a cluster's root Kustomization.
     """
 
     object: Object
@@ -71,11 +71,11 @@ class Unset:
 
 @dataclass(frozen=True)
 class Cluster:
-    """What one cluster gets from this repository through Flux, from its root on.
+    """Everything that Flux applies to one cluster, starting from the root Kustomization.
 
-    ``name`` is the folder that the root points to. ``objects`` are all that the rooted Kustomizations yield; each
-    says by ``renderer`` ("namespace/name") which one yields it. ``guessed``: nothing says that the root is one, so
-    it may be a part of another. ``variables`` are the names that any of its Kustomizations substitutes.
+    ``name`` is the root's folder. ``objects`` are the rendered objects; the ``renderer`` ("namespace/name") of each
+    is its Kustomization. ``guessed`` means that the root was inferred and may be part of another cluster.
+    ``variables`` are the names that any Kustomization substitutes.
     """
 
     name: str
@@ -89,45 +89,48 @@ class Cluster:
     @cached_property
     def by_key(self) -> Mapping[tuple[str, str], FluxKustomization]:
         """The Kustomizations by namespace and name."""
-        return {each.key: each for each in self.kustomizations}
+        return {member.key: member for member in self.kustomizations}
 
     def kinds(self, *kinds: str) -> tuple[Object, ...]:
         """The objects of these kinds."""
-        return tuple(each for each in self.objects if each.kind in kinds)
+        return tuple(obj for obj in self.objects if obj.kind in kinds)
 
 
-def is_kustomization(one: Object) -> bool:
-    """Whether it is a Kustomization of Flux (and not a kustomization.yaml)."""
-    return one.kind == "Kustomization" and one.group == GROUP
+def is_kustomization(obj: Object) -> bool:
+    """Whether an object is a Flux Kustomization, as opposed to a kustomization.yaml."""
+    return obj.kind == "Kustomization" and obj.group == GROUP
 
 
-def kustomization(one: Object, path: str | None, *, rooted: bool) -> FluxKustomization:
-    """The typed form of an object."""
-    source = one.get("spec", "sourceRef", default={})
+def kustomization(obj: Object, path: str | None, *, rooted: bool) -> FluxKustomization:
+    """Parse an object into a ``FluxKustomization``."""
+    source = obj.get("spec", "sourceRef", default={})
     return FluxKustomization(
-        object=one,
+        object=obj,
         path=path,
-        source=_reference(one, source, "spec", "sourceRef") if source else None,
-        depends_on=_references(one, "dependsOn", "Kustomization"),
-        health_checks=_references(one, "healthChecks", ""),
-        timeout=parse_go(one.get("spec", "timeout")),
-        interval=parse_go(one.get("spec", "interval")),
-        wait=one.get("spec", "wait") is True,
-        target_namespace=str(one.get("spec", "targetNamespace", default="")),
+        source=_parse_reference(obj, source, "spec", "sourceRef") if source else None,
+        depends_on=_parse_references(obj, "dependsOn", "Kustomization"),
+        health_checks=_parse_references(obj, "healthChecks", ""),
+        timeout=parse_go(obj.get("spec", "timeout")),
+        interval=parse_go(obj.get("spec", "interval")),
+        wait=obj.get("spec", "wait") is True,
+        target_namespace=str(obj.get("spec", "targetNamespace", default="")),
         rooted=rooted,
     )
 
 
-def _references(one: Object, key: str, kind: str) -> tuple[Reference, ...]:
-    listed = one.get("spec", key, default=[])
-    return tuple(_reference(one, each, "spec", key, at, kind=kind) for at, each in enumerate(maps(listed)))
+def _parse_references(obj: Object, key: str, kind: str) -> tuple[Reference, ...]:
+    entries = obj.get("spec", key, default=[])
+    return tuple(
+        _parse_reference(obj, entry, "spec", key, index, kind=kind)
+        for index, entry in enumerate(maps(entries))
+    )
 
 
-def _reference(one: Object, given: dict[str, Any], *path: str | int, kind: str = "") -> Reference:
+def _parse_reference(obj: Object, entry: dict[str, Any], *path: str | int, kind: str = "") -> Reference:
     return Reference(
-        kind=str(given.get("kind") or kind),
-        namespace=str(given.get("namespace") or one.namespace),
-        name=str(given.get("name", "")),
-        place=one.at(*path),
-        api_version=str(get(given, "apiVersion", default="")),
+        kind=str(entry.get("kind") or kind),
+        namespace=str(entry.get("namespace") or obj.namespace),
+        name=str(entry.get("name", "")),
+        place=obj.at(*path),
+        api_version=str(get(entry, "apiVersion", default="")),
     )

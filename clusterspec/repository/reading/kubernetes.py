@@ -1,4 +1,4 @@
-"""Documents → objects of Kubernetes, as they are written."""
+"""Convert YAML documents to Kubernetes objects, without rendering them."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from clusterspec.repository.values import Document, Map, Object, get, maps
 
 _NAMESPACED = frozenset({"ClusterServiceVersion"})
-"""Kinds that sound as if they belonged to the whole cluster, and do not."""
-_WHOLE = re.compile(r"Cluster[A-Z]")
+"""Namespaced kinds whose name suggests that they are cluster-scoped."""
+_CLUSTER_PREFIX = re.compile(r"Cluster[A-Z]")
 _CLUSTER_SCOPED = frozenset(
     {
         "APIService",
@@ -33,41 +33,43 @@ _CLUSTER_SCOPED = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class Scopes:
-    """Which kinds belong to the whole cluster: those of Kubernetes, and those whose definition is in the repository.
+    """Knows which kinds are cluster-scoped, from a built-in list and from the CRDs in the repository.
 
-    Kustomize writes a namespace into objects of kinds that it does not know, whatever they are.
+    Kustomize sets a namespace on every kind that it does not know, even a cluster-scoped one.
     """
 
     defined: Mapping[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
 
-    def without_wrong(self, one: Object) -> Object:
-        """The object without a namespace that the cluster does not look at."""
-        if not one.namespace:
-            return one
-        scope = self.defined.get((one.group, one.kind))
-        whole = scope == "Cluster" if scope else one.kind in _CLUSTER_SCOPED or _sounds_like_all(one.kind)
-        return replace(one, namespace="") if whole else one
+    def without_wrong(self, obj: Object) -> Object:
+        """Return the object without its namespace if its kind is cluster-scoped."""
+        if not obj.namespace:
+            return obj
+        scope = self.defined.get((obj.group, obj.kind))
+        is_cluster_scoped = (
+            scope == "Cluster" if scope else obj.kind in _CLUSTER_SCOPED or _has_cluster_scoped_name(obj.kind)
+        )
+        return replace(obj, namespace="") if is_cluster_scoped else obj
 
 
-def _sounds_like_all(kind: str) -> bool:
-    return bool(_WHOLE.match(kind)) and kind not in _NAMESPACED
+def _has_cluster_scoped_name(kind: str) -> bool:
+    return bool(_CLUSTER_PREFIX.match(kind)) and kind not in _NAMESPACED
 
 
 def scopes(objects: Iterable[Object]) -> Scopes:
-    """What the definitions among the objects say."""
+    """Read the scope of each CRD among the objects."""
     return Scopes(
         {
-            (str(one.get("spec", "group")), str(one.get("spec", "names", "kind"))): str(
-                one.get("spec", "scope")
+            (str(obj.get("spec", "group")), str(obj.get("spec", "names", "kind"))): str(
+                obj.get("spec", "scope")
             )
-            for one in objects
-            if one.kind == "CustomResourceDefinition"
+            for obj in objects
+            if obj.kind == "CustomResourceDefinition"
         }
     )
 
 
 def written(documents: Iterable[Document]) -> Iterator[Object]:
-    """The objects among the documents; those inside of a List each for themselves."""
+    """Yield the objects in the documents, with each item of a List as a separate object."""
     for document in documents:
         for body in bodies(document.body):
             yield of_body(body, Document(document.file, body.line, body))
@@ -78,13 +80,15 @@ def bodies(body: object) -> Iterator[Map]:
     if not isinstance(body, Map) or not isinstance(body.get("kind"), str) or "apiVersion" not in body:
         return
     if body["kind"].endswith("List") and isinstance(body.get("items"), list):
-        yield from (each for each in maps(body["items"]) if isinstance(each, Map) and "kind" in each)
+        yield from (
+            manifest for manifest in maps(body["items"]) if isinstance(manifest, Map) and "kind" in manifest
+        )
     else:
         yield body
 
 
 def of_body(body: Map, source: Document | None) -> Object:
-    """The object with this body."""
+    """Build an ``Object`` from a parsed manifest."""
     return Object(
         api_version=str(body.get("apiVersion", "")),
         kind=str(body.get("kind", "")),

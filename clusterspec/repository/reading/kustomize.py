@@ -1,8 +1,8 @@
-"""Kustomize: folders rendered by the real program, nothing fetched.
+"""Render folders with the real Kustomize binary, without network access.
 
-What a render needs is staged in a temporary folder of links, with harmless kustomizations. Every render has a small
-kustomization around the folder, which makes Kustomize annotate the origin of each object. The changes of a Flux
-Kustomization go into the folder's own, as Flux does it: into a twin of the folder, beside it.
+The inputs are staged as symlinks in a temporary folder, with sanitized kustomization files. Each folder is rendered
+through a wrapper kustomization that enables origin annotations. Like Flux, the renderer merges a Flux Kustomization's
+overrides into the folder's own kustomization; it does so in a sibling copy of the folder (the "twin").
 """
 
 from __future__ import annotations
@@ -38,10 +38,10 @@ __all__ = ["NAMES", "Render", "Rendered", "Renderer", "folder_of", "is_remote", 
 
 ORIGIN = "config.kubernetes.io/origin"
 COPY = "repository"
-"""The folder of the staged copy. The kustomizations around its folders are beside it."""
+"""The folder of the staged copy. The wrapper kustomizations are its siblings."""
 _TWIN = re.compile(r"\.flux-[0-9a-f]{12}\b")
 _QUOTED_VALUE = re.compile(r"(?:map\[|\[?patch: \"|literal sources? ?\[?|\{\"|`).*", re.DOTALL)
-"""Where a message goes on with the content of a file, which may be a secret."""
+"""Matches the part of an error message that quotes file content, which may be secret."""
 _LONGEST_MESSAGE = 300
 
 
@@ -55,7 +55,7 @@ class Render:
 
 @dataclass(frozen=True, slots=True)
 class Kustomizations:
-    """The kustomization files by folder, the folders that each refers to, and what they take from elsewhere."""
+    """The kustomization files by folder, the folders that each refers to, and their unread remote entries."""
 
     documents: Mapping[str, Document]
     refers: Mapping[str, frozenset[str]]
@@ -70,16 +70,16 @@ def find(documents: Iterable[Document]) -> Kustomizations:
     """The kustomizations among the documents."""
     known = of_documents(documents)
     refers = {
-        folder: frozenset(each.path for each in own.entries if each.path in known.documents)
-        for folder, own in known.own.items()
+        folder: frozenset(entry.path for entry in parsed.entries if entry.path in known.documents)
+        for folder, parsed in known.own.items()
     }
     return Kustomizations(
-        known.documents, refers, tuple(each for own in known.own.values() for each in own.unread)
+        known.documents, refers, tuple(entry for parsed in known.own.values() for entry in parsed.unread)
     )
 
 
 class Renderer:
-    """Renders folders of a repository in parallel, each once. Its context has the staged copy."""
+    """Renders folders in parallel and caches the results. Use as a context manager, which owns the staged copy."""
 
     def __init__(self, files: Files, known: Index | Kustomizations, within: Path | None = None) -> None:
         """within: the folder for the staged copy, by default the system's for temporary files."""
@@ -89,7 +89,7 @@ class Renderer:
         self.scratch = Path(self._folder.name).resolve()
         self._root = self.scratch / COPY
         self.runner = Runner(self.scratch)
-        self._asked: dict[str, Future[Rendered]] = {}
+        self._renders: dict[str, Future[Rendered]] = {}
         self._staged: set[str] = set()
 
     def __enter__(self) -> Self:
@@ -104,12 +104,12 @@ class Renderer:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        """End the programs, and remove the copy."""
+        """Stop the child processes and remove the staged copy."""
         self.runner.close()
         self._folder.cleanup()
 
     def of_artifact(self, known: Index) -> Self:
-        """A renderer of the copies in an artifact, within the context of this one."""
+        """Return a renderer for a source artifact that shares this renderer's staging folder."""
         other = copy.copy(self)
         other.known, other._files = known, known.files  # noqa: SLF001 - of its own class
         return other
@@ -119,7 +119,7 @@ class Renderer:
         return self.known.made_up(folder, sourceignore.ignored(self._files))
 
     def reach(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None = None) -> Reach:
-        """What the render of a folder needs."""
+        """Return the inputs needed to render a folder."""
         return self.known.reach(folder, self._components(folder, spec), ignored)
 
     def ask(
@@ -134,14 +134,14 @@ class Renderer:
         for name in reach.files:
             if name in self._files.copies or not self._files.copies:
                 self._stage(name)
-        question = json.dumps(self._around(folder, spec or {}, ignored), ensure_ascii=False)
-        if question not in self._asked:
-            # Beside the copy, not in it: a kustomization at the root would contain the one that asks for it.
-            place = self.scratch / f"around-{len(self._asked)}"
+        wrapper_json = json.dumps(self._build_wrapper(folder, spec or {}, ignored), ensure_ascii=False)
+        if wrapper_json not in self._renders:
+            # The wrapper must be outside the copy; otherwise a root kustomization would contain its own wrapper.
+            place = self.scratch / f"around-{len(self._renders)}"
             place.mkdir()
-            (place / NAMES[0]).write_text(question, encoding="utf-8", errors="surrogateescape")
-            self._asked[question] = self.runner.submit(lambda: self._run(place))
-        return self._asked[question]
+            (place / NAMES[0]).write_text(wrapper_json, encoding="utf-8", errors="surrogateescape")
+            self._renders[wrapper_json] = self.runner.submit(lambda: self._run(place))
+        return self._renders[wrapper_json]
 
     def _stage(self, name: str) -> None:
         folder = self._files.real(folder_of(name))
@@ -153,63 +153,67 @@ class Renderer:
         if f"{folder}/" not in self._staged:
             self._staged.add(f"{folder}/")
             place.parent.mkdir(parents=True, exist_ok=True)
-        kept = self.known.harmless(folder) if self.known.names.get(folder) == name else None
-        if kept is None:
+        sanitized = self.known.harmless(folder) if self.known.names.get(folder) == name else None
+        if sanitized is None:
             place.symlink_to(self._files.root.absolute() / self._files.copies.get(name, name))
         else:
-            _write(place, kept)
+            _write(place, sanitized)
 
     def _components(self, folder: str, spec: Mapping[str, Any]) -> list[str]:
-        named = [join(folder, str(each)) for each in get(spec, "components", default=[])]
+        components = [join(folder, str(component)) for component in get(spec, "components", default=[])]
         lenient = spec.get("ignoreMissingComponents") is True
         return [
-            each
-            for each in named
-            if not lenient or leaves(each) or self._files.real(each) in self._files.folders
+            component
+            for component in components
+            if not lenient or leaves(component) or self._files.real(component) in self._files.folders
         ]
 
-    def _around(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None) -> dict[str, Any]:
-        """The kustomization around a folder."""
-        around: dict[str, Any] = {"buildMetadata": ["originAnnotations"]}
+    def _build_wrapper(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None) -> dict[str, Any]:
+        """Build the wrapper kustomization for a folder."""
+        wrapper: dict[str, Any] = {"buildMetadata": ["originAnnotations"]}
         if folder not in self.known.names:
-            around["resources"] = [f"../{COPY}/{each}" for each in self.known.made_up(folder, ignored)]
-            around = _changed(around, spec, [f"../{COPY}/{each}" for each in self._components(folder, spec)])
+            wrapper["resources"] = [f"../{COPY}/{entry}" for entry in self.known.made_up(folder, ignored)]
+            wrapper = _apply_overrides(
+                wrapper, spec, [f"../{COPY}/{entry}" for entry in self._components(folder, spec)]
+            )
         else:
             # Kustomize builds a Component by itself, but does not take one as a resource.
             document = self.known.documents.get(folder)
             is_component = document is not None and get(document.body, "kind") == "Component"
-            around["components" if is_component else "resources"] = [f"../{self._twin(folder, spec)}"]
+            wrapper["components" if is_component else "resources"] = [
+                f"../{self._stage_with_overrides(folder, spec)}"
+            ]
         if labels := get(spec, "commonMetadata", "labels", default={}):
-            around["labels"] = [{"pairs": plain(labels)}]
+            wrapper["labels"] = [{"pairs": plain(labels)}]
         if annotations := get(spec, "commonMetadata", "annotations", default={}):
-            around["commonAnnotations"] = plain(annotations)
-        return around
+            wrapper["commonAnnotations"] = plain(annotations)
+        return wrapper
 
-    def _twin(self, folder: str, spec: Mapping[str, Any]) -> str:
-        """The staged folder with the changes of Flux, relative to the scratch folder."""
+    def _stage_with_overrides(self, folder: str, spec: Mapping[str, Any]) -> str:
+        """Stage a folder with the Flux overrides applied, and return its path relative to the scratch folder."""
         staged = f"{COPY}/{folder}".rstrip("/")
         up = "../" * staged.count("/")
-        components = [f"{up or f'../{COPY}/'}{each}" for each in self._components(folder, spec)]
-        if folder not in self.known.documents or not _changed({}, spec, components):
+        components = [f"{up or f'../{COPY}/'}{entry}" for entry in self._components(folder, spec)]
+        if folder not in self.known.documents or not _apply_overrides({}, spec, components):
             return staged
-        own = self.known.harmless(folder) or plain(self.known.documents[folder].body)
-        changed = _changed(own, spec, components)
+        original = self.known.harmless(folder) or plain(self.known.documents[folder].body)
+        changed = _apply_overrides(original, spec, components)
         name = f"{staged}.flux-{hashlib.sha256(json.dumps(changed).encode()).hexdigest()[:12]}"
         twin = self.scratch / name
         if not twin.exists():
             twin.mkdir()
-            for each in (self.scratch / staged).iterdir():
-                if each.name not in NAMES:
-                    (twin / each.name).symlink_to(each)
+            for entry in (self.scratch / staged).iterdir():
+                if entry.name not in NAMES:
+                    (twin / entry.name).symlink_to(entry)
             _write(twin / NAMES[0], changed)
         return name
 
     def _run(self, place: Path) -> Rendered:
-        done = self.runner.run("kustomize", ["--load-restrictor=LoadRestrictionsNone", str(place)])
-        return Rendered(error=self._said(done.error, place)) if done.error else done
+        output = self.runner.run("kustomize", ["--load-restrictor=LoadRestrictionsNone", str(place)])
+        return Rendered(error=self._extract_cause(output.error, place)) if output.error else output
 
-    def _said(self, message: str, place: Path) -> str:
-        """The last cause in the program's message, with paths of the repository."""
+    def _extract_cause(self, message: str, place: Path) -> str:
+        """Extract the root cause from a Kustomize error, with paths relative to the repository."""
         lines = [line for line in message.splitlines() if line.strip() and not line.startswith("#")]
         message = re.sub(r"^[Ee]rror: ", "", COPIES.sub("", _TWIN.sub("", lines[0] if lines else "")))
         message = message.replace(f"{self._root}/", "").replace(str(self._root), ".")
@@ -219,13 +223,13 @@ class Renderer:
         causes = re.split(
             r"accumulating resources from '[^']*': |accumulating resources: |accumulation err='", message
         )
-        last = next((each.strip(" ':") for each in reversed(causes) if each.strip(" ':")), message)
+        last = next((cause.strip(" ':") for cause in reversed(causes) if cause.strip(" ':")), message)
         last = re.sub(r"^(?:read|couldn't make target for path) .*?is a directory': ", "", last)
         return unquoted(last.replace("../", "")) or "kustomize failed without a message"
 
 
 def unquoted(message: str) -> str:
-    """A program's message up to where it quotes a file."""
+    """Truncate an error message before any quoted file content."""
     return _QUOTED_VALUE.sub("…", message)[:_LONGEST_MESSAGE]
 
 
@@ -235,28 +239,34 @@ def _write(place: Path, kustomization: Mapping[str, Any]) -> None:
     )
 
 
-def _changed(own: dict[str, Any], spec: Mapping[str, Any], components: list[str]) -> dict[str, Any]:
-    """A kustomization with what a Flux Kustomization sets, appends and overrides in it."""
-    changed = dict(own)
-    for ours, flux in (("namespace", "targetNamespace"), ("namePrefix",) * 2, ("nameSuffix",) * 2):
-        if isinstance(spec.get(flux), str) and spec[flux]:
-            changed[ours] = spec[flux]
-    # A patch of Flux has no path, which Kustomize would open or fetch.
+def _apply_overrides(
+    original: dict[str, Any], spec: Mapping[str, Any], components: list[str]
+) -> dict[str, Any]:
+    """Return a kustomization with the overrides from a Flux Kustomization's spec applied."""
+    changed = dict(original)
+    for kustomize_key, flux_key in (
+        ("namespace", "targetNamespace"),
+        ("namePrefix",) * 2,
+        ("nameSuffix",) * 2,
+    ):
+        if isinstance(spec.get(flux_key), str) and spec[flux_key]:
+            changed[kustomize_key] = spec[flux_key]
+    # Flux patches are always inline. Drop `path`, which Kustomize would open or fetch.
     patches = [
-        {key: plain(each[key]) for key in ("patch", "target") if key in each}
-        for each in maps(spec.get("patches"))
+        {key: plain(entry[key]) for key in ("patch", "target") if key in entry}
+        for entry in maps(spec.get("patches"))
     ]
     for key, more in (("patches", patches), ("components", components)):
         if more:
-            changed[key] = [*get(own, key, default=[]), *more]
+            changed[key] = [*get(original, key, default=[]), *more]
     if overrides := plain(list(maps(spec.get("images")))):
-        images = {str(each.get("name")): dict(each) for each in maps(own.get("images"))}
-        for each in overrides:
-            image = images.setdefault(str(each.get("name")), {})
-            if each.get("newTag") or each.get("digest"):
+        images = {str(entry.get("name")): dict(entry) for entry in maps(original.get("images"))}
+        for entry in overrides:
+            image = images.setdefault(str(entry.get("name")), {})
+            if entry.get("newTag") or entry.get("digest"):
                 image.pop("newTag", None)
                 image.pop("digest", None)
-            image.update(each)
+            image.update(entry)
         changed["images"] = list(images.values())
     return changed
 
@@ -268,11 +278,14 @@ def objects(
     for body in parsed:
         if not isinstance(body, Map) or not isinstance(body.get("kind"), str):
             continue
-        origin = _origin(body)
-        file, made_in = _inside(origin.get("path", "")), _inside(origin.get("configuredIn", ""))
+        origin = _pop_origin(body)
+        file, generated_in = (
+            _to_repository_path(origin.get("path", "")),
+            _to_repository_path(origin.get("configuredIn", "")),
+        )
         if files:
-            file, made_in = files.real(file), files.copies.get(made_in, made_in)
-        source = _source(body, file, sources) if file else None
+            file, generated_in = files.real(file), files.copies.get(generated_in, generated_in)
+        source = _find_source_document(body, file, sources) if file else None
         yield Object(
             api_version=str(body.get("apiVersion", "")),
             kind=body["kind"],
@@ -280,17 +293,17 @@ def objects(
             name=str(get(body, "metadata", "name", default="")),
             body=body,
             source=source,
-            generated_in=made_in or (file if source is None else ""),
+            generated_in=generated_in or (file if source is None else ""),
             renderer=renderer,
         )
 
 
-def _inside(path: str) -> str:
+def _to_repository_path(path: str) -> str:
     """A path from Kustomize, relative to the repository."""
     return join("", _TWIN.sub("", path).removeprefix(f"../{COPY}/")) if path else ""
 
 
-def _origin(body: Map) -> dict[str, str]:
+def _pop_origin(body: Map) -> dict[str, str]:
     """Remove the origin annotation from an object and parse it."""
     annotations = get(body, "metadata", "annotations")
     if not isinstance(annotations, Map) or ORIGIN not in annotations:
@@ -306,21 +319,21 @@ def _origin(body: Map) -> dict[str, str]:
     }
 
 
-def _source(body: Map, file: str, sources: Mapping[str, list[Document]]) -> Document | None:
+def _find_source_document(body: Map, file: str, sources: Mapping[str, list[Document]]) -> Document | None:
     """The document of this object in its file: with its kind, and the same or a similar name."""
-    same = [each for each in sources.get(file, ()) if each.body.get("kind") == body["kind"]]
+    candidates = [document for document in sources.get(file, ()) if document.body.get("kind") == body["kind"]]
     name = str(get(body, "metadata", "name", default=""))
     namespace = get(body, "metadata", "namespace")
-    same.sort(key=lambda each: get(each.body, "metadata", "namespace") != namespace)
-    for fits in (
-        lambda own: own == name,
-        lambda own: own and (name.startswith(own) or name.endswith(own)),
-        lambda own: bool(own) and own in name,
+    candidates.sort(key=lambda document: get(document.body, "metadata", "namespace") != namespace)
+    for matches in (
+        lambda written_name: written_name == name,
+        lambda written_name: written_name and (name.startswith(written_name) or name.endswith(written_name)),
+        lambda written_name: bool(written_name) and written_name in name,
         lambda _: True,
     ):
-        for each in same:
-            if fits(str(get(each.body, "metadata", "name", default=""))):
-                return each
+        for document in candidates:
+            if matches(str(get(document.body, "metadata", "name", default=""))):
+                return document
     return None
 
 

@@ -1,4 +1,4 @@
-"""Markdown: documents as lines, with the headings that they stand under."""
+"""Parse Markdown files into lines, each with its section heading."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _HEADING = re.compile(r"^ {0,3}#{1,6}\s(.*)")
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A line of a document. ``fenced`` tells whether it belongs to a block of code; ``heading`` is the last one."""
+    """A line of a document. ``fenced`` is true in a code block; ``heading`` is the closest preceding heading."""
 
     number: int
     text: str
@@ -34,13 +34,13 @@ class Text:
 
 
 def read(files: Files) -> tuple[Text, ...]:
-    """Read all documents; one that is not UTF-8 is read as well as can be."""
+    """Read all Markdown files, replacing invalid UTF-8."""
     return opened(files)[0]
 
 
 def opened(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
-    """All documents, and those that are not read."""
-    found: list[Text] = []
+    """Return the parsed Markdown files and the unreadable ones."""
+    documents: list[Text] = []
     unread: list[Unread] = []
     for name in files.ending(".md", ".markdown"):
         if HIDDEN.search(name):
@@ -50,18 +50,18 @@ def opened(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
         except (OSError, limits.Beyond) as error:
             unread.append(files.failure(name, "markdown", error))
         else:
-            found.append(Text(name, tuple(_lines(text))))
-    return tuple(found), tuple(unread)
+            documents.append(Text(name, tuple(_parse_lines(text))))
+    return tuple(documents), tuple(unread)
 
 
-def _lines(text: str) -> Iterator[Line]:
+def _parse_lines(text: str) -> Iterator[Line]:
     heading, fence = "", ""
     for number, line in enumerate(text.splitlines(), 1):
-        opened = _FENCE.match(line)
-        if opened and (not fence or opened[1].startswith(fence)):
-            fence = "" if fence else opened[1]
+        fence_match = _FENCE.match(line)
+        if fence_match and (not fence or fence_match[1].startswith(fence)):
+            fence = "" if fence else fence_match[1]
             yield Line(number, line, heading, fenced=True)
             continue
-        if not fence and (found := _HEADING.match(line)):
-            heading = found[1].strip().rstrip("#").strip()
+        if not fence and (heading_match := _HEADING.match(line)):
+            heading = heading_match[1].strip().rstrip("#").strip()
         yield Line(number, line, heading, fenced=bool(fence))

@@ -1,4 +1,4 @@
-"""Kustomize and Helm as child processes: found, cut off from the network, and within the limits."""
+"""Locate Kustomize and Helm, and run them without network access and with resource limits."""
 
 from __future__ import annotations
 
@@ -21,15 +21,15 @@ from clusterspec.repository.reading import limits
 from clusterspec.repository.values import Place
 
 T = TypeVar("T")
-_NOWHERE = "http://127.0.0.1:99999"
+_INVALID_PROXY = "http://127.0.0.1:99999"
 """A proxy with a port that cannot exist: a request fails before anything is dialled."""
 INSTALL = "must be on the PATH"
-"""In the message of a program that is missing."""
-_LONGEST_ERROR = 4096
+"""Part of the error message for a missing program."""
+_MAX_ERROR_BYTES = 4096
 
 
 class Missing(Exception):
-    """A program is not there; the message says how to get it."""
+    """A program is not installed. The message says how to get it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,11 +42,11 @@ class Rendered:
 
 
 def command(program: str) -> tuple[str, ...]:
-    """The words that start "kustomize" or "helm" on a folder. Raises ``Missing``."""
+    """Return the command prefix that renders a folder with "kustomize" or "helm". Raises ``Missing``."""
     verb = {"kustomize": "build", "helm": "template"}[program]
-    # `make setup` puts them beside Python.
-    if found := shutil.which(program) or shutil.which(program, path=Path(sys.executable).parent):
-        return os.path.abspath(found), verb  # noqa: PTH100 - a link keeps its name
+    # `make setup` installs both programs next to the Python interpreter.
+    if executable := shutil.which(program) or shutil.which(program, path=Path(sys.executable).parent):
+        return os.path.abspath(executable), verb  # noqa: PTH100 - a link keeps its name
     from clusterspec.inventory.problem import Problem  # noqa: PLC0415 - slow to import, and rarely needed
     from clusterspec.provisioning.lab.artifacts import conda  # noqa: PLC0415
 
@@ -60,47 +60,47 @@ def command(program: str) -> tuple[str, ...]:
 
 
 class Runner:
-    """Runs programs in parallel, in a folder of its own. ``close`` ends them."""
+    """Runs programs in parallel, with a private working folder. ``close`` kills them."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
         self._pool = ThreadPoolExecutor(max_workers=min(os.cpu_count() or 2, 8))
         self._lock = threading.Lock()
-        self._finding = threading.Lock()
+        self._lookup_lock = threading.Lock()
         self._running: set[subprocess.Popen[bytes]] = set()
         self._commands: dict[str, tuple[str, ...] | Missing] = {}
         self._closed = False
 
     def submit(self, work: Callable[[], T]) -> Future[T]:
-        """Do work that calls ``run``, beside other such work."""
+        """Schedule a function that calls ``run`` on the thread pool."""
         return self._pool.submit(work)
 
     def close(self) -> None:
-        """End what still runs."""
+        """Kill the running processes and cancel pending work."""
         with self._lock:
             self._closed = True
-            for each in self._running:
-                each.kill()
+            for process in self._running:
+                process.kill()
         self._pool.shutdown(wait=True, cancel_futures=True)
 
     def run(self, program: str, arguments: Sequence[str]) -> Rendered:
         """The output of a program, or the text of its error."""
-        words = self._command(program)
-        if isinstance(words, Missing):
-            return Rendered(error=str(words))
+        argv = self._command(program)
+        if isinstance(argv, Missing):
+            return Rendered(error=str(argv))
         with (
-            tempfile.TemporaryFile(dir=self._folder) as out,
-            tempfile.TemporaryFile(dir=self._folder) as said,
+            tempfile.TemporaryFile(dir=self._folder) as stdout,
+            tempfile.TemporaryFile(dir=self._folder) as stderr,
         ):
             with self._lock:
                 if self._closed:
                     return Rendered(error="the run was interrupted")
                 try:
                     child = subprocess.Popen(
-                        [*words, *arguments],
+                        [*argv, *arguments],
                         stdin=subprocess.DEVNULL,
-                        stdout=out,
-                        stderr=said,
+                        stdout=stdout,
+                        stderr=stderr,
                         env=self._environment(),
                     )
                 except (OSError, ValueError) as error:
@@ -108,14 +108,14 @@ class Runner:
                 self._running.add(child)
             if self._wait(child):
                 return Rendered(error=f"it was not rendered within {limits.RENDER_SECONDS} seconds")
-            return _result(program, child.returncode, out, said)
+            return _read_result(program, child.returncode, stdout, stderr)
 
     def _wait(self, child: subprocess.Popen[bytes]) -> bool:
-        """Wait for the end of a child; return whether it had to be killed."""
-        _confine(child.pid)
-        late = threading.Event()
+        """Wait for a child process to exit, and return whether it timed out."""
+        _set_resource_limits(child.pid)
+        timed_out = threading.Event()
         # With a timeout, Popen.wait would poll.
-        timer = threading.Timer(limits.RENDER_SECONDS, lambda: (late.set(), child.kill()))
+        timer = threading.Timer(limits.RENDER_SECONDS, lambda: (timed_out.set(), child.kill()))
         timer.start()
         try:
             child.wait()
@@ -123,10 +123,10 @@ class Runner:
             timer.cancel()
             with self._lock:
                 self._running.discard(child)
-        return late.is_set()
+        return timed_out.is_set()
 
     def _command(self, program: str) -> tuple[str, ...] | Missing:
-        with self._finding:
+        with self._lookup_lock:
             if program not in self._commands:
                 try:
                     self._commands[program] = command(program)
@@ -135,30 +135,32 @@ class Runner:
             return self._commands[program]
 
     def _environment(self) -> dict[str, str]:
-        """The user's own, which the shims of version managers need, without a network, plugins or a cluster."""
-        kept = {
+        """Return the user's environment, which version manager shims need, without network, plugins or cluster."""
+        inherited = {
             name: value
             for name, value in os.environ.items()
             if not name.upper().endswith("_PROXY") and not name.startswith(("HELM_", "KUSTOMIZE_", "GIT_"))
         }
-        nothing = str(self._folder / "nothing")
-        return kept | {
-            **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"), _NOWHERE),
-            **dict.fromkeys(("HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "KUBECONFIG"), nothing),
+        missing_path = str(self._folder / "nothing")
+        return inherited | {
+            **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"), _INVALID_PROXY),
+            **dict.fromkeys(
+                ("HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "KUBECONFIG"), missing_path
+            ),
             "GIT_ALLOW_PROTOCOL": "none",
-            # Several run at once; threads of their own would only cost processor time.
+            # Several renders run at once, so extra threads would only waste CPU time.
             "GOMAXPROCS": "1",
         }
 
 
-def _result(program: str, status: int, out: IO[bytes], said: IO[bytes]) -> Rendered:
-    if os.fstat(out.fileno()).st_size >= limits.LARGEST_RENDER:
+def _read_result(program: str, status: int, stdout: IO[bytes], stderr: IO[bytes]) -> Rendered:
+    if os.fstat(stdout.fileno()).st_size >= limits.LARGEST_RENDER:
         return Rendered(error=f"its render is above the limit of {limits.LARGEST_RENDER >> 20} MiB")
-    out.seek(0)
-    said.seek(0)
+    stdout.seek(0)
+    stderr.seek(0)
     if status == 0:
-        return Rendered(out.read().decode("utf-8", "replace"))
-    message = said.read(_LONGEST_ERROR).decode("utf-8", "replace")
+        return Rendered(stdout.read().decode("utf-8", "replace"))
+    message = stderr.read(_MAX_ERROR_BYTES).decode("utf-8", "replace")
     if "out of memory" in message or "cannot allocate memory" in message:
         message = f"its render is above the limit of {limits.RENDER_MEMORY >> 20} MiB of memory"
     if status in (-signal.SIGKILL, -signal.SIGXCPU):
@@ -168,13 +170,13 @@ def _result(program: str, status: int, out: IO[bytes], said: IO[bytes]) -> Rende
     return Rendered(error=message.strip() or f"{program} ended with the status {status}")
 
 
-def _confine(pid: int) -> None:
-    """Let the kernel keep the limits, also when this process is killed."""
+def _set_resource_limits(pid: int) -> None:
+    """Set resource limits on a child, so that the kernel enforces them even if this process is killed."""
     if sys.platform == "linux":
-        for kind, most in (
+        for kind, limit in (
             (resource.RLIMIT_CPU, limits.RENDER_PROCESSOR_SECONDS),
             (resource.RLIMIT_DATA, limits.RENDER_MEMORY),
             (resource.RLIMIT_FSIZE, limits.LARGEST_RENDER),
         ):
-            with contextlib.suppress(OSError, ValueError):  # It has ended, or has a lower limit.
-                resource.prlimit(pid, kind, (most, most))
+            with contextlib.suppress(OSError, ValueError):  # The child has exited, or has a lower limit.
+                resource.prlimit(pid, kind, (limit, limit))

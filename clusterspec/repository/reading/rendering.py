@@ -1,4 +1,4 @@
-"""The account of all renders: which files they have used, and what of them is unread."""
+"""Track all renders: which files they used, and which inputs could not be read."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.repository.values import Document, Object, Place, Unread
 
 
 class Rendering:
-    """``used`` has the role of each file that a render has taken; the objects of all others stand as written."""
+    """The results of all renders. ``used`` maps each input file to its role; other files are used as written."""
 
     def __init__(self, renderer: Renderer, known: Index, written: Iterable[Object], scopes: Scopes) -> None:
         self.renderer = renderer
@@ -28,26 +28,26 @@ class Rendering:
         self.renders: list[Render] = []
         self.unread: list[Unread] = []
         self._sources: dict[str, list[Document]] = {}
-        for one in written:
-            if one.source is not None:
-                self._sources.setdefault(one.source.file, []).append(one.source)
+        for obj in written:
+            if obj.source is not None:
+                self._sources.setdefault(obj.source.file, []).append(obj.source)
 
     def lacks(self, unread: Unread) -> None:
-        """List something as unread."""
+        """Record an unreadable input."""
         self.unread.append(unread)
 
     def account(
         self, folder: str, reach: Reach, rendered: Rendered, renderer: str = "", fallback: Place | None = None
     ) -> bool:
-        """Record what a render has taken, and what it lacks; return whether it succeeded.
+        """Record the used and the missing inputs of a render, and return whether it succeeded.
 
         renderer: its Flux Kustomization. fallback: the place of an error in a folder without a kustomization.
         """
-        # The patches of what was taken out have changed nothing.
-        whole = not reach.unread or bool(rendered.error)
-        self.used |= {name: role for name, role in reach.files.items() if whole or role != PATCH}
+        # Patches of removed entries had no effect, so they do not count as used.
+        is_complete = not reach.unread or bool(rendered.error)
+        self.used |= {name: role for name, role in reach.files.items() if is_complete or role != PATCH}
         self.folders |= reach.folders
-        self.unread += (replace(each, renderer=renderer) for each in reach.unread)
+        self.unread += (replace(unread, renderer=renderer) for unread in reach.unread)
         if rendered.error:
             place = rendered.place or kustomize.place_of_error(folder, rendered.error, self.known)
             place = fallback if fallback is not None and place.file not in self.files else place
@@ -58,24 +58,24 @@ class Rendering:
         return not rendered.error
 
     def standalone(self, folders: Iterable[str], *, tell: bool) -> dict[str, tuple[Object, ...]]:
-        """The objects of folders that Flux does not know; with ``tell``, one that Kustomize refuses is unread."""
-        found: dict[str, tuple[Object, ...]] = {}
-        for folder, answer in {each: self.renderer.ask(each) for each in folders}.items():
-            rendered = answer.result()
+        """Render folders that Flux does not apply. With ``tell``, a failed render is reported as unread."""
+        objects: dict[str, tuple[Object, ...]] = {}
+        for folder, future in {path: self.renderer.ask(path) for path in folders}.items():
+            rendered = future.result()
             if (tell or not rendered.error) and self.account(folder, self.known.reach(folder), rendered):
-                found[folder] = self.objects(rendered.text, folder or ".", Place(self.known.names[folder]))
-                self.renders.append(Render(folder, found[folder]))
-        return found
+                objects[folder] = self.objects(rendered.text, folder or ".", Place(self.known.names[folder]))
+                self.renders.append(Render(folder, objects[folder]))
+        return objects
 
     def objects(
         self, text: str, renderer: str, place: Place, files: Files | None = None
     ) -> tuple[Object, ...]:
-        """The objects of a render. place: where it is listed if it cannot be parsed. files: of its artifact."""
+        """Parse the output of a render. A parse error is reported at ``place``; ``files`` is the source artifact."""
         try:
             parsed = [body for _, body in yamls.parse(text)]
         except yaml.YAMLError as error:
-            why = f"what was rendered for {renderer} is not read: {yamls.why('', error)}"
-            self.lacks(Unread(place, "rendered", why, text, renderer=renderer))
+            reason = f"what was rendered for {renderer} is not read: {yamls.why('', error)}"
+            self.lacks(Unread(place, "rendered", reason, text, renderer=renderer))
             return ()
-        found = kustomize.objects(parsed, self._sources, renderer, files or self.files)
-        return tuple(map(self.scopes.without_wrong, found))
+        objects = kustomize.objects(parsed, self._sources, renderer, files or self.files)
+        return tuple(map(self.scopes.without_wrong, objects))

@@ -1,4 +1,4 @@
-"""Documents about the current state."""
+"""Select the Markdown documents and lines that describe the current state, rather than history or examples."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ OTHERWISE = re.compile(
     r"planned|previously|removed|renamed|renumbered|retired|to be|todo|used to|was|were|will|would)\b",
     re.IGNORECASE,
 )
-"""Words on lines that may name something that does not exist."""
+"""Matches words that mark a line as historical or hypothetical, so it may name something that does not exist."""
 
 
 def current(repo: Repository) -> Iterator[Text]:
     """The documents about the current state."""
-    return (each for each in repo.texts if not PAST.search(each.file))
+    return (document for document in repo.texts if not PAST.search(document.file))
 
 
 def lines(text: Text) -> Iterator[Line]:
     """The lines of a document about the current state."""
-    return (each for each in text.lines if not OTHERWISE.search(f"{each.heading} {each.text}"))
+    return (line for line in text.lines if not OTHERWISE.search(f"{line.heading} {line.text}"))
 
 
 def why_not_applicable(repo: Repository) -> str:

@@ -9,21 +9,21 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _graph
 
 KINDS = ("ConfigMap", "DaemonSet", "Deployment", "Service")
-SATISFIES = "CoreDNS left to Talos, and what must be added to it in the machine configuration"
+SATISFIES = "CoreDNS managed by Talos, with any customisation in the machine configuration"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Whatever Flux writes of the cluster's own CoreDNS."""
+    """Report CoreDNS objects and releases that Flux applies to kube-system."""
     for cluster in repo.clusters:
-        for one in cluster.kinds(*KINDS):
-            if one.namespace == "kube-system" and one.name in {"coredns", "kube-dns"}:
+        for obj in cluster.kinds(*KINDS):
+            if obj.namespace == "kube-system" and obj.name in {"coredns", "kube-dns"}:
                 yield Violation(
-                    one.at("metadata", "name"), str(one), "Flux writes it, and so does Talos", SATISFIES
+                    obj.at("metadata", "name"), str(obj), "Flux writes it, and so does Talos", SATISFIES
                 )
         for release in repo.releases_in(cluster):
             if _charts.name_of(release) == "coredns" and release.namespace == "kube-system":
-                found = "Flux installs the chart coredns"
-                yield Violation(release.object.at("spec"), str(release), found, SATISFIES)
+                message = "Flux installs the chart coredns"
+                yield Violation(release.object.at("spec"), str(release), message, SATISFIES)
 
 
 DECISION = Decision(

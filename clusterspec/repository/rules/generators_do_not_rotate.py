@@ -11,28 +11,33 @@ from clusterspec.repository.rules import _parked, _secrets
 
 YEAR = 8760 * 3600.0
 DEFAULT = 3600.0
-"""Seconds between two refreshes when an ExternalSecret does not say."""
+"""The default refreshInterval of an ExternalSecret, in seconds."""
 RANDOM = {"Password", "SSHKey", "UUID"}
 """Generators of random values; others request a token that expires."""
 SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnce, or the value kept in Vault"
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
-    """External secrets of a random generator that are refreshed within a year."""
-    for one in _secrets.external(repo):
-        spec = _secrets.spec_path(one)
-        random = [use for use in _secrets.generators(one) if use.kind in RANDOM]
-        if not random or one.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
+    """Report ExternalSecrets that regenerate a random value more often than once a year."""
+    for secret in _secrets.external(repo):
+        spec = _secrets.spec_path(secret)
+        random = [use for use in _secrets.generators(secret) if use.kind in RANDOM]
+        if not random or secret.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
             continue
-        given = one.get(*spec, "refreshInterval")
-        interval = DEFAULT if given is None else 0.0 if str(given) == "0" else parse_go(str(given))
-        place = one.at(*spec, "refreshInterval")
+        configured = secret.get(*spec, "refreshInterval")
+        interval = (
+            DEFAULT if configured is None else 0.0 if str(configured) == "0" else parse_go(str(configured))
+        )
+        place = secret.at(*spec, "refreshInterval")
         if interval is None:
-            yield Unsure(place, str(one), f"how long {given} is")
+            yield Unsure(place, str(secret), f"how long {configured} is")
         elif 0 < interval < YEAR:
-            said = f"every {given}" if given else "every hour, which is the default"
+            frequency = f"every {configured}" if configured else "every hour, which is the default"
             yield Violation(
-                place, str(one), f"{random[0].kind} {random[0].name} makes a new value {said}", SATISFIES
+                place,
+                str(secret),
+                f"{random[0].kind} {random[0].name} makes a new value {frequency}",
+                SATISFIES,
             )
 
 
@@ -42,7 +47,7 @@ DECISION = Decision(
     incident="eso-generator-rotates",
     applies=lambda repo: (
         ""
-        if any(True for one in _secrets.external(repo) for _ in _secrets.generators(one))
+        if any(True for secret in _secrets.external(repo) for _ in _secrets.generators(secret))
         else "no ExternalSecret takes its value from a generator"
     ),
     check=_parked.only_applied(check),
