@@ -1,1 +1,1 @@
-"""What is running out: space, quotas, addresses, and the time of credentials."""
+"""Capacity probes: disk space, quotas, IP addresses and credential expiry."""

@@ -26,10 +26,10 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 ETCD_NEARLY_FULL = Rule(
     "EtcdNearlyFull",
-    summary="The database of a member of etcd has 80 % of its quota, or will reach the quota soon.",
+    summary="An etcd member's database uses 80% of its quota, or will reach the quota soon.",
     remediation="Find the kind of object that grows, then compact and defragment; or raise --quota-backend-bytes.",
-    failing="The database has 1.8 of 2 GiB.",
-    harmless="It has 1.8 GiB, and the quota was raised to 8 GiB.",
+    failing="The database uses 1.8 GiB of a 2 GiB quota.",
+    harmless="The database uses 1.8 GiB, and the quota was raised to 8 GiB.",
 )
 
 _RESERVED = 3
@@ -39,7 +39,7 @@ _LARGEST = 2**20
 SIZE_FIELD = "bytesInData"
 """Where a snapshot keeps the `notable_size` of a ConfigMap, whose values it drops."""
 _ETCD_QUOTA = 2 * 2**30
-"""Its default; etcd reports its quota from version 3.6 on."""
+"""The default etcd quota. etcd reports its actual quota since version 3.6."""
 
 
 def quotas(objects: Objects) -> Iterator[Level]:
@@ -54,7 +54,7 @@ def quotas(objects: Objects) -> Iterator[Level]:
 
 
 Ranges = Mapping[str, Sequence[str]]
-"""The ranges for pods by node, as `probes.network.pod_ranges` returns them. None stands for the Nodes' own."""
+"""Pod CIDRs by node, from `probes.network.pod_ranges`. If omitted, each Node's podCIDR is used."""
 
 
 def _of_each(objects: Objects, ranges: Ranges | None) -> Ranges:
@@ -66,7 +66,7 @@ def _of_each(objects: Objects, ranges: Ranges | None) -> Ranges:
 
 
 def of_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Level]:
-    """Yield the pods of each node, and the addresses of its ranges."""
+    """Yield each node's pod count and pod CIDR usage."""
     ranges = _of_each(objects, ranges)
     pods = Counter(pod["spec"]["nodeName"] for pod in running_pods(objects))
     addressed = Counter(
@@ -148,11 +148,11 @@ def of_config_maps(objects: Objects) -> Iterator[Level]:
     """Yield the ConfigMaps that have more than a quarter of the size that the API accepts."""
     for item in objects.all("ConfigMap"):
         if size := item.get(SIZE_FIELD) or notable_size(item):
-            yield Level(ref_of(item), "size", size, _LARGEST, OBJECT_NEARLY_TOO_LARGE, "Split it.", BYTES)
+            yield Level(ref_of(item), "size", size, _LARGEST, OBJECT_NEARLY_TOO_LARGE, "Split the ConfigMap.", BYTES)
 
 
 def of_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) -> Iterator[Level]:
-    """Yield the database of each member, by the name of its node. Raises CannotObserve for one without a status."""
+    """Yield the database size of each etcd member. Raises CannotObserve if a member has no status."""
     for node, one in states.items():
         if isinstance(one, NetworkFailure) or not one.database_bytes:
             raise CannotObserve(f"the size of etcd on {node}", vantage, str(one))

@@ -1,4 +1,4 @@
-"""The end of what Secrets and ConfigMaps hold, by its form: certificates, kubeconfigs, JWTs, Vault's tokens."""
+"""Expiry dates of the certificates, kubeconfigs, JWTs and Vault tokens in Secrets and ConfigMaps."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ TOKEN_INVALID = Rule(
     "TokenInvalid",
     summary="A Secret holds a token that Vault does not know.",
     remediation="Store a new token, or use an auth method.",
-    failing="The token of a SecretStore has ended.",
+    failing="The token of a SecretStore has expired.",
     harmless="The token is periodic, and is being renewed.",
 )
 
@@ -37,14 +37,15 @@ _JWT = re.compile(rb"\beyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]+")
 _TOKEN = re.compile(rb"(?<![\w.])(hv[sb]\.[\w-]{24,}|s\.[A-Za-z0-9]{24})(?![\w.-])")
 _FOLDERS = 8
 KINDS = ("Certificate", "Secret", "ConfigMap")
-"""Those that `in_objects` reads."""
+"""The kinds that `in_objects` reads."""
 
 
 def in_objects(objects: Objects, window: timedelta, rotated: Collection[str] = ()) -> Iterator[Expiry]:
-    """Yield the ends of certificates and JWTs.
+    """Yield the expiry dates of certificates and JWTs.
 
-    Left out are the Secrets of Certificates, whose renewal has scenarios of its own, and, until it has ended, what a
-    controller owns and was made to last less than the window. rotated: further objects that count as owned.
+    Secrets of Certificates are skipped, because other scenarios cover their renewal. So are unexpired,
+    controller-owned credentials with a lifetime shorter than `window`. Objects in `rotated` count as
+    controller-owned.
     """
     renewed = {(namespace_of(each), each["spec"]["secretName"]) for each in objects.all("Certificate")}
     now = datetime.now(UTC)
@@ -71,7 +72,7 @@ def _lifetimes(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
 
 
 def _of_certificates(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
-    """A chain ends with its first certificate to end, a bundle of authorities with its last."""
+    """Yield the validity period: the earliest expiry of a chain, or the latest expiry of a CA bundle."""
     found: list[x509.Certificate] = []
     for pem in _PEM.findall(value):
         with suppress(ValueError):
@@ -90,9 +91,9 @@ def _is_authority(certificate: x509.Certificate) -> bool:
 
 
 def vault_tokens(api: Api, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
-    """Look up every token of Vault that a Secret holds; return their ends, and those that Vault does not know.
+    """Look up the Vault tokens in Secrets. Return their expiry dates and findings for unknown tokens.
 
-    The administrator looks them up, which uses up none of their uses. Raises CannotObserve.
+    The lookup uses the administrator's token, so it consumes none of a token's uses. Raises CannotObserve.
     """
     objects = snapshots.take(api, "Secret")
     ends, dead = list[Expiry](), list[Finding]()
@@ -106,7 +107,7 @@ def vault_tokens(api: Api, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
                 elif re.search(r"(bad|invalid) token", str(answer.get("errors"))) and vault.get(
                     "auth/token/lookup-self"
                 ):
-                    message = f"Vault does not know the token in its key {key}: it has ended, or was revoked"
+                    message = f"Vault does not know the token in its key {key}: it has expired or was revoked"
                     dead.append(Finding.of(TOKEN_INVALID, ref_of(item), message))
                 else:
                     raise vault.unseen("auth/token/lookup", f"HTTP {reply.status_code}")
@@ -116,7 +117,7 @@ def vault_tokens(api: Api, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
 def _of_token(secret: Ref, key: str, about: JsonObject) -> Iterator[Expiry]:
     if about.get("expire_time"):
         ends = datetime.fromisoformat(about["expire_time"]).astimezone(UTC)
-        # Somebody renews a periodic token, which then has no end while a quarter of its period is left.
+        # A periodic token counts as being renewed while more than a quarter of its period remains.
         period = about.get("period") or 0
         if not (
             period
@@ -128,7 +129,7 @@ def _of_token(secret: Ref, key: str, about: JsonObject) -> Iterator[Expiry]:
 
 
 def in_vault(vault: Reader) -> Iterator[Expiry]:
-    """Yield the ends of the default issuers of PKI engines, and of values that `delete_version_after` will delete."""
+    """Yield the expiry dates of default PKI issuers and of values subject to `delete_version_after`."""
     for mount, about in vault.mounts("sys/mounts").items():
         if about["type"] == "pki" and vault.names(f"{mount}/issuers"):
             for what, _, ends in _of_certificates(

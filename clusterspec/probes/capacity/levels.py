@@ -1,4 +1,4 @@
-"""How full something is, and the day on which it will be full if it grows as in earlier runs."""
+"""Resource usage levels, and forecasts from earlier runs of when each resource will be full."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ from clusterspec.findings.rule import Rule
 
 EXPIRED = Rule(
     "Expired",
-    summary="A certificate, a token or a client's secret has ended.",
-    remediation="Replace it, or remove it if nothing uses it.",
-    failing="A kubeconfig in a Secret has a certificate that ended last week.",
-    harmless="One old authority in a bundle has ended, and a later one has not.",
+    summary="A certificate, token or client secret has expired.",
+    remediation="Replace the credential, or remove it if nothing uses it.",
+    failing="A kubeconfig in a Secret has a certificate that expired last week.",
+    harmless="An old CA in a bundle has expired, but a newer CA is still valid.",
 )
 EXPIRES_SOON = Rule(
     "ExpiresSoon",
-    summary="A certificate, a token or a client's secret ends within the days of the forecast.",
-    remediation="Replace it, or remove it if nothing uses it.",
-    failing="The secret of a robot of Harbor ends next week.",
-    harmless="A controller owns a token that is made to last an hour.",
+    summary="A certificate, token or client secret expires within the forecast period.",
+    remediation="Replace the credential, or remove it if nothing uses it.",
+    failing="The secret of a Harbor robot account expires next week.",
+    harmless="A controller manages a token with a one-hour lifetime.",
 )
 
 
@@ -33,20 +33,20 @@ Series = list[tuple[float, float]]
 """Pairs of Unix time and use, oldest first."""
 DAY = 86400.0
 _KEPT, _APART = 30 * DAY, DAY / 4
-"""Samples are kept so long, and at least so far apart."""
+"""The retention period of samples and the minimum interval between them, in seconds."""
 _SAMPLES, _SPAN = 3, 1.5 * DAY
-"""A trend needs so many samples over so much time: three nights."""
+"""The minimum sample count and time span for a trend: three nightly runs."""
 _CLEARED = 0.9
-"""A sample below this part of the one before follows a clean-up, and begins a new trend."""
+"""A sample below this fraction of the previous one indicates a cleanup and starts a new trend."""
 BYTES = "bytes"
 
 
 @dataclass(frozen=True, slots=True)
 class Level:
-    """The use of something that has a limit.
+    """The usage of a limited resource.
 
-    object: as findings name it. what: "space", "inodes". rule, remediation: of its finding.
-    full: the part of the limit from which it is a finding today.
+    what: the resource, such as "space" or "inodes". object, rule, remediation: used in the finding. full: the
+    fraction of the limit at which current usage is reported.
     """
 
     object: Ref
@@ -60,12 +60,12 @@ class Level:
 
     @property
     def name(self) -> str:
-        """Its name in the history."""
+        """The key of this level in the history."""
         return f"{self.object}: {self.what}"
 
     @property
     def is_nearly_full(self) -> bool:
-        """Whether it is a finding today. A limit of 0 forbids, and is never full."""
+        """Whether usage has reached the threshold. A limit of 0 forbids use and never counts as full."""
         return self.limit > 0 and self.used >= self.full * self.limit
 
     @property
@@ -138,7 +138,7 @@ def running_out(
 
 @dataclass(frozen=True, slots=True)
 class Expiry:
-    """Something that ends. object: as findings name it. what: "the token in its key a". ends: UTC."""
+    """The expiry of a credential. what: such as "the token in its key a". ends: the time in UTC."""
 
     object: Ref
     what: str
@@ -149,12 +149,12 @@ class Expiry:
 
 
 def ending(expiries: Iterable[Expiry], now: datetime, days: int) -> list[Finding]:
-    """Return what has ended, or ends within some days."""
+    """Return findings for credentials that have expired or expire within `days`."""
     return in_order(
         Finding.of(
             EXPIRED if one.ends <= now else EXPIRES_SOON,
             one.object,
-            f"{one.what} {'ended' if one.ends <= now else 'ends'} on {one.ends:%Y-%m-%d at %H:%M} UTC",
+            f"{one.what} {'expired' if one.ends <= now else 'expires'} on {one.ends:%Y-%m-%d at %H:%M} UTC",
         )
         for one in expiries
         if one.ends < now + timedelta(days=days)

@@ -1,7 +1,7 @@
-"""Space, inodes, processes and memory of nodes, volumes and pods.
+"""Disk space, inode, process and memory usage of nodes, volumes and pods.
 
-A kubelet's summary has most of it. It has nothing about a volume that is a folder of the node (hostPath), which is
-measured there: its file system, and its content against what was claimed.
+Most figures come from the kubelet's stats summary. The summary omits hostPath volumes, so those are measured on the
+node: both the file system's usage and the directory size against the volume's capacity.
 """
 
 from __future__ import annotations
@@ -24,13 +24,13 @@ from clusterspec.probes.vantage import Vantage
 DISK_NEARLY_FULL = Rule(
     "DiskNearlyFull",
     summary="A node's disk is near the level at which its kubelet evicts pods, or will reach it soon.",
-    remediation="Enlarge it, or delete what is not needed.",
-    failing="88 % are used, and the kubelet evicts at 90 %.",
-    harmless="The use has risen once, and has stayed at 60 %.",
+    remediation="Expand the disk, or delete unneeded data.",
+    failing="The disk is 88% full, and the kubelet evicts pods at 90%.",
+    harmless="Usage rose once and has stayed at 60%.",
 )
 TOO_MANY_PROCESSES = Rule(
     "TooManyProcesses",
-    summary="A node has 90 % of the processes that its kernel allows, or will have all soon.",
+    summary="A node uses 90% of its kernel's process limit, or will reach the limit soon.",
     remediation="Find the pod that leaks processes, and set podPidsLimit.",
     failing="A pod leaves its children unreaped.",
     harmless="A node runs thousands of processes, of four million allowed.",
@@ -40,14 +40,14 @@ INODES_NEARLY_USED_UP = Rule(
     summary="A file system has used 90 % of its inodes, or will have used all soon.",
     remediation="Delete files, or enlarge the file system.",
     failing="A cache has millions of small files on a half-empty volume.",
-    harmless="The file system reports no number of inodes.",
+    harmless="The file system does not report an inode count.",
 )
 VOLUME_NEARLY_FULL = Rule(
     "VolumeNearlyFull",
-    summary="A volume, or the ephemeral storage of a container, is used to 90 %, or will be full soon.",
-    remediation="Enlarge it, or delete what is not needed.",
-    failing="A claim at 70 % grows by 5 % a day.",
-    harmless="A claim grows for days, and is cleaned up each week.",
+    summary="A volume or a container's ephemeral storage is 90% full, or will be full soon.",
+    remediation="Expand the storage, or delete unneeded data.",
+    failing="A PVC at 70 % grows by 5 % a day.",
+    harmless="A PVC grows for days, and is cleaned up each week.",
 )
 MEMORY_NEAR_LIMIT = Rule(
     "MemoryNearLimit",
@@ -71,7 +71,7 @@ for folder; do
 done
 """
 KINDS = ("Node", "Pod", "PersistentVolumeClaim", "PersistentVolume", *WORKLOADS)
-"""Those that `of_summary` and `folders` read."""
+"""The kinds that `of_summary` and `folders` read."""
 
 
 def of_summary(api: Api, objects: Objects, node: str) -> list[Level]:
@@ -149,7 +149,7 @@ def _of_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
 
 
 def folders(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
-    """Return the volumes in use that are folders of a node: by the node, and by their claims as findings name them."""
+    """Return the specs of the hostPath volumes in use, by node and PVC."""
     found: dict[str, dict[Ref, JsonObject]] = {}
     for pod in objects.all("Pod"):
         for name in claims_of(pod["spec"]):
@@ -166,7 +166,7 @@ def of_folders(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list[Level]:
     done = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))
     lines = done.stdout.splitlines()
     if done.returncode or len(lines) != len(paths) or not all(map(_MEASURED.fullmatch, lines)):
-        raise CannotObserve("the volumes", node.name, done.stderr.strip() or "not each was measured")
+        raise CannotObserve("the volumes", node.name, done.stderr.strip() or "some volumes were not measured")
     found: list[Level] = []
     for (claim, volume), line in zip(volumes.items(), lines, strict=True):
         if line in {"absent", ""}:

@@ -1,4 +1,4 @@
-"""What Flux made of a scenario's manifests, and the messages that a scenario's web server got from it."""
+"""The objects that Flux applied for a scenario, and the notifications sent to its web server."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def applied(api: Api, namespace: str) -> dict[str, Applied]:
 
 
 def messages(api: Api, namespace: str, pod: str) -> tuple[Message, ...]:
-    """Return what the web server of a pod got, one JSON object a line, through the API server's proxy."""
+    """Return the notifications that a pod's web server received, read through the API server proxy."""
     path = f"/api/v1/namespaces/{namespace}/pods/{pod}:{PORT}/proxy/received"
     reply = api.request("GET", path, what="the messages of Flux")
     if isinstance(reply, NetworkFailure) or reply.status != _OK:
@@ -67,14 +67,14 @@ def messages(api: Api, namespace: str, pod: str) -> tuple[Message, ...]:
     try:
         return tuple(_message(json.loads(line)) for line in reply.data.splitlines() if line)
     except (ValueError, KeyError, TypeError) as error:
-        why = f"not a message of Flux: {reply.data[:100]!r}"
+        why = f"not a Flux notification: {reply.data[:100]!r}"
         raise CannotObserve("the messages of Flux", api.vantage.name, why) from error
 
 
 def _message(event: dict[str, str | dict[str, str]]) -> Message:
     about = event["involvedObject"]
     if not isinstance(about, dict):
-        raise TypeError("involvedObject is no object")
+        raise TypeError("involvedObject is not an object")
     place = f"{about['kind']} {about['namespace']}/{about['name']}"
     return Message(place, str(event["severity"]), str(event["reason"]), str(event.get("message", "")))
 

@@ -1,4 +1,4 @@
-"""What Flux reconciles, as its controllers report it: sources, Kustomizations, HelmReleases and Alerts."""
+"""The status of Flux sources, Kustomizations, HelmReleases and Alerts."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ class Reconciled:
 
     @property
     def key(self) -> str:
-        """Its name with its namespace."""
+        """The object's "NAMESPACE/NAME"."""
         return f"{self.namespace}/{self.name}"
 
     @property
@@ -82,9 +82,9 @@ class Source(Reconciled):
 
 @dataclass(frozen=True, slots=True)
 class Kustomization(Reconciled):
-    """A Kustomization. source: "KIND NAMESPACE/NAME". needs: "NAMESPACE/NAME" of those that it depends on.
+    """A Kustomization. source: "KIND NAMESPACE/NAME". needs: its dependencies, as "NAMESPACE/NAME".
 
-    objects: what it has applied, as "Deployment.apps NAMESPACE/NAME" (`object_key`).
+    objects: its inventory, with keys such as "Deployment.apps NAMESPACE/NAME" (`object_key`).
     """
 
     source: str = ""
@@ -237,7 +237,7 @@ def version(api: Api, group: str, plural: str) -> str:
 
 
 def _versions(api: Api, group: str, plurals: Sequence[str]) -> dict[str, str]:
-    """Return the same for several kinds of one group, without asking for a version twice."""
+    """Return the preferred "GROUP/VERSION" of several kinds in a group, querying each version once."""
     whole, found = f"{group}.{GROUP}", dict[str, str]()
     for path in objects.versions(api).get(whole, ()):
         if found.keys() >= set(plurals):
@@ -253,7 +253,7 @@ def _versions(api: Api, group: str, plurals: Sequence[str]) -> dict[str, str]:
 
 
 def _items(api: Api, group: str, plurals: Sequence[str], selector: str = NOT_OURS) -> list[JsonObject]:
-    """Return the objects of some kinds; by default not those of scenarios, which have mistakes on purpose."""
+    """List the objects of these kinds. By default, skip the deliberately broken objects of scenarios."""
     places = {f"the {one} of Flux": f"/apis/{at}/{one}" for one, at in _versions(api, group, plurals).items()}
     return [item for what, place in places.items() for item in api.list(what, place, labelSelector=selector)]
 

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, order=True)
 class AppliedCommit:
-    """A commit that a Kustomization has applied. kept: the history of its branch has it now."""
+    """A commit that a Kustomization has applied. kept: the commit is still in its branch's history."""
 
     branch: str
     commit: str

@@ -1,4 +1,4 @@
-"""How Flux is set up: what a further source needs in order to work like the platform's."""
+"""The Flux settings that a scenario's source must share with the platform's source."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _ISOLATED = frozenset({"--no-cross-namespace-refs", "--no-cross-namespace-refs=t
 
 
 def access(api: Api, source: flux.Source) -> JsonObject:
-    """Return the fields by which a GitRepository logs in: names, no secret. Raises CannotObserve."""
+    """Return a GitRepository's authentication fields, which hold no secrets. Raises CannotObserve."""
     version = flux.version(api, "source", "gitrepositories")
     path = f"/apis/{version}/namespaces/{source.namespace}/gitrepositories/{source.name}"
     spec = part(api.get(f"GitRepository {source.key}", path) or {}, "spec")

@@ -1,4 +1,4 @@
-"""Why Flux cannot reconcile an object, as one of a few kinds: its conditions have a wide reason and a long message."""
+"""Classify Flux reconciliation failures, whose conditions have generic reasons and long messages."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _BY_MESSAGE = (
         r"dial tcp|no such host|connection (refused|reset)|no route to host|i/o timeout|deadline exceeded|handshake",
     ),
 )
-"""Of the reasons GitOperationFailed and the like, whose message ends with that of the network or of git."""
+"""Patterns for reasons such as GitOperationFailed, whose message ends with a network or Git error."""
 _FETCHING = re.compile(
     r"GitOperationFailed|FetchFailed|AuthenticationFailed|IndexationFailed|OCI\w*Failed|BucketOp\w+"
 )

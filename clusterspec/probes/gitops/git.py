@@ -48,7 +48,7 @@ class Remote:
     roots: Path | None = None
 
     def command(self, *arguments: str) -> tuple[str, ...]:
-        """Return a git command that logs in there, asks nothing, and gives up on a silent server."""
+        """Return an authenticated, non-interactive git command with an SSH connection timeout."""
         ssh = ["ssh", "-F", "none", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"]
         if self.key is not None:
             ssh += ["-o", "IdentitiesOnly=yes", "-i", str(self.key)]
@@ -64,7 +64,7 @@ class Remote:
 
 
 def run(vantage: Vantage, remote: Remote, *arguments: str, timeout: float) -> Completed:
-    """Run a git command that logs in at the server, unless that has refused the key or the token in this run."""
+    """Run an authenticated git command, unless the server already rejected the credential in this run."""
     argv, file = remote.command(*arguments), remote.token or remote.key
     if file is None:
         return vantage.run(argv, timeout=timeout)
@@ -126,4 +126,4 @@ def other_host() -> str:
 
 def said(done: Completed) -> str:
     """Return the message of a git command, without the command."""
-    return (done.stderr or done.stdout).strip() or f"git ended with {done.returncode}"
+    return (done.stderr or done.stdout).strip() or f"git exited with code {done.returncode}"

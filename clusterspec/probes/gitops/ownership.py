@@ -1,7 +1,7 @@
-"""What exists in the cluster beside Git: objects that no source declares, and fields that were written by hand.
+"""Drift from Git: objects that no source declares, and fields that were edited manually.
 
-Only metadata is read, of Secrets too. An object that a controller creates, and one that Kubernetes has by itself, needs
-no owner in Git; both are recognised by their clients (managedFields): these are no tools that a person starts.
+Only metadata is read, including for Secrets. Objects created by controllers or by Kubernetes itself need no owner in
+Git. They are recognised by their managedFields, which list no interactive tool.
 """
 
 from __future__ import annotations
@@ -27,21 +27,21 @@ if TYPE_CHECKING:
     from clusterspec.probes.gitops.flux import Kustomization
 
 _TOOLS = re.compile(r"helm(\.exe)?|(kubectl|k9s|Lens|Mozilla|curl)\b.*")
-"""The names that tools of persons give themselves as field managers.
+"""The field manager names of interactive tools.
 
-Terraform, Pulumi and their providers are none: they apply files too, and do so again in a rebuild.
+Terraform, Pulumi and their providers are excluded: they are declarative and run again in a rebuild.
 """
 _FOR_THE_SUITE = re.compile(r"clusterspec(-.+)?")
-"""The names of what the manual lets an owner apply for this suite: roles, the nights' Jobs, the probe's namespace."""
+"""Names of objects that users apply for clusterspec: roles, nightly Jobs and the probe namespace."""
 _OURS = ("app.kubernetes.io/managed-by", "clusterspec")
 _HELM_RECORD = ("owner", "helm")
 _OF_A_CNI = re.compile(r"calico|cilium|(kube-)?flannel|tigera-operator")
-"""The usual names of their Helm releases. Flux needs the network, so something else must install it."""
+"""Common Helm release names of CNI plugins. Flux needs the pod network, so it cannot install them."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Held:
-    """An object that is not as Git has it.
+    """An object that has drifted from Git.
 
     key: as of `probes.gitops.flux.object_key`. owner: the Kustomization that its labels name, "NAMESPACE/NAME", or "".
     tools: with which a person wrote fields of it. tracked: its owner has it in its inventory.
@@ -79,28 +79,28 @@ class Shared:
 
 @dataclass(frozen=True, slots=True)
 class Holdings:
-    """What was searched, and what differs from Git. objects: their number."""
+    """The result of a drift search. objects: the number searched. found: the objects that drifted."""
 
     objects: int
     found: tuple[Held, ...] = ()
 
     def without(self, patterns: Collection[str]) -> Holdings:
-        """Return the same without objects whose key matches one of these patterns ("ConfigMap kube-system/*")."""
+        """Return a copy without objects whose key matches one of these patterns ("ConfigMap kube-system/*")."""
         found = (one for one in self.found if not any(fnmatchcase(one.key, each) for each in patterns))
         return replace(self, found=tuple(found))
 
     @property
     def unowned(self) -> tuple[Held, ...]:
-        """Those that no Kustomization has applied."""
+        """The objects that no Kustomization has applied."""
         return tuple(one for one in self.found if not (one.tracked or one.certificate))
 
     @property
     def edited(self) -> tuple[Held, ...]:
-        """Those of a Kustomization or a Certificate with fields that a person wrote."""
+        """The manually edited objects that belong to a Kustomization or a Certificate."""
         return tuple(one for one in self.found if one.tracked or one.certificate)
 
     def __str__(self) -> str:
-        return f"{self.objects} objects; beside Git: {'; '.join(map(str, self.found)) or 'none'}"
+        return f"{self.objects} objects; drifted from Git: {'; '.join(map(str, self.found)) or 'none'}"
 
 
 def beside_git(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
@@ -200,7 +200,7 @@ def _issued(key: str, metadata: JsonObject, tools: tuple[str, ...]) -> Held | No
 
 
 def _tools(metadata: JsonObject) -> Iterator[str]:
-    """Yield the tools of persons that wrote fields, except the status."""
+    """Yield the interactive tools that wrote fields other than the status."""
     for each in parts(metadata, "managedFields"):
         name = str(each.get("manager", ""))
         if not each.get("subresource") and _TOOLS.fullmatch(name):

@@ -16,22 +16,22 @@ from clusterspec.probes.observability.servers import Server, loaded, span, total
 
 NOT_FIRING = Rule(
     "NotFiring",
-    summary="An alert does not fire although its cause is there.",
-    remediation="Check that its expression has a result: the metric exists, with these labels.",
+    summary="An alert does not fire although its condition is met.",
+    remediation="Check that the rule's expression returns data: the metric must exist with the expected labels.",
     failing="The rule for crashing pods reads a metric that nobody exports.",
     harmless="The alert fires, and a silence mutes it.",
 )
 NOT_SENT = Rule(
     "NotSent",
     summary="An alert fires in Prometheus, and does not reach Alertmanager.",
-    remediation="Correct `alerting` in its configuration.",
+    remediation="Correct `alerting` in the Prometheus configuration.",
     failing="Prometheus sends its alerts to a Service that has been renamed.",
     harmless="Alertmanager has the alert, and routes it to nobody.",
 )
 SILENCED = Rule(
     "Silenced",
-    summary="A silence mutes an alert that must be sent, names no alert and no object, or lasts too long.",
-    remediation="End the silence.",
+    summary="A silence mutes a required alert, is not limited to an alert or object, or lasts too long.",
+    remediation="Expire the silence.",
     failing="A silence mutes `severity=critical` for a year.",
     harmless="A silence mutes one alert of one node for two hours.",
 )
@@ -45,22 +45,22 @@ INHIBITED = Rule(
 ALERT_NOT_ROUTED = Rule(
     "AlertNotRouted",
     summary="An alert would not reach the receiver that is meant for it, or would reach another.",
-    remediation="Route them to a receiver that reaches a person.",
-    failing="Critical alerts end at the receiver `null`.",
-    harmless="Only Watchdog ends at the receiver `null`.",
+    remediation="Route the alerts to a receiver that reaches a person.",
+    failing="Critical alerts are routed to the `null` receiver.",
+    harmless="Only Watchdog is routed to the `null` receiver.",
     former_reasons=("NoRoute",),
 )
 RESOLVED_NOT_SENT = Rule(
     "ResolvedNotSent",
-    summary="A receiver would not be told when an alert ends.",
+    summary="A receiver would not be notified when an alert resolves.",
     remediation="Set send_resolved: true.",
     failing="The receiver of the scenario's alert has `send_resolved: false`.",
     harmless="Another receiver has that setting.",
 )
 CLUSTER_SPLIT = Rule(
     "ClusterSplit",
-    summary="A replica of Alertmanager does not know all the others.",
-    remediation="Read its log, and check that port 9094, TCP and UDP, passes between its pods.",
+    summary="An Alertmanager replica is not connected to all its peers.",
+    remediation="Read the Alertmanager log, and check that TCP and UDP port 9094 is open between its pods.",
     failing="A NetworkPolicy blocks port 9094 between two replicas.",
     harmless="There is one replica, and it has no peers.",
 )
@@ -72,18 +72,18 @@ _ANYTHING = "Zq7 any_value-0.9"
 
 
 def configuration(server: Server) -> JsonObject:
-    """Return the configuration in effect; it has no secret."""
+    """Return the active configuration, in which Alertmanager redacts secrets."""
     return loaded(part(server.json("/api/v2/status"), "config").get("original", ""))
 
 
 def alerts(server: Server, labels: Mapping[str, str]) -> list[JsonObject]:
-    """Return its alerts with these labels, also suppressed ones."""
+    """Return the alerts with these labels, including suppressed alerts."""
     found: list[JsonObject] = server.json("/api/v2/alerts")
     return [one for one in found if labels.items() <= one["labels"].items()]
 
 
 def not_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
-    """Yield that no alert of this name fires with these labels."""
+    """Yield a finding if no alert of this name fires with these labels."""
     if any(one.name == name and labels.items() <= one.labels.items() for one in rules.firing(prometheus)):
         return
     if any(one["name"] == name for group in rules.groups(prometheus) for one in parts(group, "rules")):
@@ -119,7 +119,7 @@ def inactive(prometheus: Server, server: Server, name: str) -> Iterable[Finding]
 
 
 def unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
-    """Yield each receiver at which critical alerts end although it sends nothing."""
+    """Yield a finding for each receiver that gets critical alerts but has no integration."""
     routes, lost = configuration(server), dict[str, set[str]]()
     critical = [one for one in rules.alerting(prometheus) if one.labels.get("severity") == rules.CRITICAL]
     if not critical:
@@ -129,7 +129,7 @@ def unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
         if not any(one.integrations for one in chosen):
             lost.setdefault(chosen[0].name, set()).add(rule.name)
     for name, names in sorted(lost.items()):
-        said = f"it sends nothing, and gets {len(names)} critical alerts: {', '.join(sorted(names)[:5])}"
+        said = f"the receiver has no integration but gets {len(names)} critical alerts: {', '.join(sorted(names)[:5])}"
         yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", name), said)
 
 
@@ -156,7 +156,7 @@ def misrouted(
             yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", receiver), said, remediation=advice)
             return
         if rule.name == name and not chosen[0].resolves:
-            said = "it would not be told when an alert ends"
+            said = "the receiver would not be notified when an alert resolves"
             yield Finding.of(RESOLVED_NOT_SENT, Ref("Receiver", "", receiver), said)
 
 
@@ -173,7 +173,7 @@ def _possible_labels(rule: rules.AlertingRule, of_pod: Mapping[str, str]) -> dic
 
 
 def silences(server: Server, longest: float) -> Iterator[Finding]:
-    """Yield each silence that names no alert and no object, or lasts more than so many seconds."""
+    """Yield findings for silences that are too broad or last more than `longest` seconds."""
     for one in server.json("/api/v2/silences"):
         if one["status"]["state"] == "expired":
             continue
@@ -193,19 +193,19 @@ def silences(server: Server, longest: float) -> Iterator[Finding]:
             )
         elif lasts > longest:
             yield Finding.of(
-                SILENCED, name, f"{said}; {span(longest)} are allowed", *by, remediation=_expire(one["id"])
+                SILENCED, name, f"{said}; the limit is {span(longest)}", *by, remediation=_expire(one["id"])
             )
 
 
 def not_reloaded(servers: Sequence[Server]) -> Iterator[Finding]:
-    """Yield that a replica has rejected its configuration, or does not know the others."""
+    """Yield a finding for each replica that rejected its configuration or is missing peers."""
     for server in servers:
         if total(server.metrics().get("alertmanager_config_last_reload_successful")) != 1:
-            said = "it runs with an earlier configuration, and would not start again"
+            said = "Alertmanager still runs an earlier configuration and would fail to restart"
             yield Finding.of(CONFIGURATION_REJECTED, server.object, said)
         members = max(len(parts(server.json("/api/v2/status"), "cluster", "peers")), 1)
         if members < len(servers):
-            said = f"a replica knows {members} of {len(servers)}, so notifications are doubled and silences differ"
+            said = f"a replica sees {members} of {len(servers)} cluster members, so notifications are duplicated and silences differ"
             yield Finding.of(CLUSTER_SPLIT, server.object, said)
 
 
@@ -231,7 +231,7 @@ def _without_rule(name: str) -> Finding:
 
 
 def _expire(silence: str) -> str:
-    return f"End it: amtool silence expire {silence}"
+    return f"Expire the silence: amtool silence expire {silence}"
 
 
 def _for(labels: Mapping[str, str]) -> str:

@@ -1,4 +1,4 @@
-"""Whether the log store has what the cluster's own containers print, by comparing it with their kubelets' logs."""
+"""Compare the log store with the kubelets' logs to check that container output is collected."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def has_pod_label(pipeline: Pipeline, now: float) -> bool:
 
 
 def uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: float) -> Iterator[Finding]:
-    """Yield the nodes and namespaces with pods of whose last lines the store has none."""
+    """Yield findings for nodes and namespaces with pods whose latest lines are not in the store."""
     labels, pods = pipeline.labels, _one_of_each(pipeline, running)
     recent = pipeline.store.counts((labels.namespace, labels.pod), now - _RECENT_SECONDS, now)
     quiet = (name for name in pods if name not in recent)

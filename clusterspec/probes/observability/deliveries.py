@@ -1,4 +1,4 @@
-"""One alert on its way from Prometheus' rule to a receiver."""
+"""Track one alert from its Prometheus rule to a receiver."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ if TYPE_CHECKING:
 
 NOT_RESOLVED = Rule(
     "NotResolved",
-    summary="An alert goes on firing after its cause is gone.",
-    remediation="Check for how long its expression looks back.",
+    summary="An alert keeps firing after its cause is gone.",
+    remediation="Check the lookback range of the rule's expression.",
     failing="The alert about a deleted pod looks back for a day.",
-    harmless="The alert ends at the next evaluation.",
+    harmless="The alert resolves at the next evaluation.",
 )
 
 
@@ -39,7 +39,7 @@ class Sent:
 
 
 def sent(servers: Iterable[Server]) -> Sent:
-    """Return the counters."""
+    """Return the notification counters, summed over all replicas."""
     found = [server.metrics() for server in servers]
     tried = sum(total(one.get("alertmanager_notification_requests_total")) for one in found)
     failed = sum(total(one.get("alertmanager_notification_requests_failed_total")) for one in found)
@@ -53,10 +53,11 @@ def inbox(vantage: Vantage, url: str) -> Server:
 
 @dataclass(slots=True)
 class Followed:
-    """The alert of this name with these labels, which is to reach this receiver.
+    """An alert, identified by name and labels, that must reach a receiver.
 
-    inbox: lists what the receiver got. Without it, the evidence is that Alertmanager has delivered something since the
-    alert was last seen in its earlier state (`before`), and has failed with nothing.
+    inbox: a server that lists the receiver's notifications. Without an inbox, the alert counts as delivered if
+    Alertmanager's counters show a success and no failure since the alert was last seen in its previous state
+    (`before`).
     """
 
     prometheus: Callable[[], Server]
@@ -75,14 +76,14 @@ class Followed:
         return alertmanager.misrouted(self.prometheus(), servers[0], self.name, labels, self.receiver)
 
     def not_firing(self) -> tuple[Finding, ...]:
-        """Return that it does not fire."""
+        """Return a finding if the alert is not firing."""
         counted = sent(self.alertmanagers())
         if found := tuple(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
             self.before = counted
         return found
 
     def still_firing(self) -> Iterator[Finding]:
-        """Yield that it fires."""
+        """Yield a finding if the alert is still firing."""
         counted = sent(self.alertmanagers())
         if not any(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
             self.before = counted
@@ -106,13 +107,13 @@ class Followed:
                 return ()
         except Failed as unread:
             evidence = (f"its inbox{unread.finding.message}",)
-        why = "Alertmanager's requests fail" if failed else "no request of Alertmanager has failed"
+        why = "Alertmanager's requests fail" if failed else "no Alertmanager request has failed"
         advice = (
-            "Alertmanager's log has the error."
+            "Read the error in Alertmanager's log."
             if failed
             else "Check the route's intervals, and the receiver's URL."
         )
-        said = f"it was not told that the alert is {state}; {why}"
+        said = f"the receiver was not notified that the alert is {state}; {why}"
         return (
             Finding.of(
                 NOT_DELIVERED, Ref("Receiver", "", self.receiver), said, *evidence, remediation=advice

@@ -1,7 +1,7 @@
-"""Whether the alerts of real rules would be sent, now and at every minute of the coming week.
+"""Simulate whether each rule's alerts would be sent, now and at every minute of the coming week.
 
-Their labels pass what real alerts pass: Prometheus' relabelling, then Alertmanager's inhibit rules, silences, routes
-and time intervals. Nothing is sent.
+The labels go through Prometheus relabelling, then Alertmanager's inhibit rules, silences, routes and time intervals.
+Nothing is sent.
 """
 
 from __future__ import annotations
@@ -26,21 +26,21 @@ from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, 
 ALERT_DROPPED = Rule(
     "AlertDropped",
     summary="Prometheus' relabelling drops critical alerts before they reach Alertmanager.",
-    remediation="Narrow or remove that step.",
+    remediation="Narrow or remove the relabelling step.",
     failing="A step of `alert_relabel_configs` drops the namespace of a database.",
     harmless="A step drops only the label `prometheus_replica`.",
 )
 MUTED = Rule(
     "Muted",
     summary="A time interval holds back critical alerts for a part of the week, or warnings for all of it.",
-    remediation="Give them a route without a time interval.",
+    remediation="Give the alerts a route without a time interval.",
     failing="The only route of critical alerts is muted at night.",
     harmless="Warnings are muted at night.",
 )
 DELAYED = Rule(
     "Delayed",
     summary="Every route of a critical alert waits more than an hour before it sends.",
-    remediation="Shorten its group_wait.",
+    remediation="Shorten the route's group_wait.",
     failing="The route has `group_wait: 12h`.",
     harmless="The route has `repeat_interval: 12h`.",
 )
@@ -53,7 +53,10 @@ _MOST_EXAMPLES, _MOST_NAMED = 200, 5
 
 @dataclass(frozen=True, slots=True)
 class Obstacle:
-    """What keeps an alert from being sent. does: a sentence with {alerts}. chosen: somebody has meant this alert."""
+    """A reason why an alert is not sent.
+
+    does: a message with an {alerts} placeholder. chosen: the obstacle deliberately targets this alert.
+    """
 
     object: Ref
     rule: Rule
@@ -70,7 +73,7 @@ def unsent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
     """
     if not (critical := rules.of_severity(metrics, rules.CRITICAL)):
         yield rules.without_critical_rule(metrics)
-    way, stopped = _Way.of(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    way, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
     for rule in critical:
         met = [way.obstacles(labels) for labels in way.examples(rule)]
         for obstacle in {obstacle for obstacles in met for obstacle in obstacles}:
@@ -79,13 +82,13 @@ def unsent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
 
 
 def never_sent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
-    """Yield what mutes warnings for the whole week although their route leads to somebody.
+    """Yield findings for warnings that have a working receiver but are muted all week.
 
-    An owner may well drop a warning, route it to nobody, silence it, or mute it at night.
+    Dropping, silencing or not routing a warning is legitimate, as is muting it at night.
     """
-    way, stopped = _Way.of(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    way, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
     for rule in rules.of_severity(metrics, rules.WARNING):
-        met = [way.for_good(labels) for labels in way.examples(rule)]
+        met = [way.find_permanent_obstacles(labels) for labels in way.examples(rule)]
         for obstacle in {obstacle for obstacles in met for obstacle in obstacles} if all(met) else ():
             stopped.setdefault((obstacle, False), set()).add(rule.name)
     yield from _findings(stopped, "warning", way.week)
@@ -112,7 +115,10 @@ def _findings(stopped: Mapping[tuple[Obstacle, bool], set[str]], severity: str, 
 
 @dataclass(frozen=True, slots=True)
 class _Way:
-    """The way of an alert. relabellings: the steps towards each group of Alertmanagers. firing: the alerts there."""
+    """The alerting pipeline.
+
+    relabellings: the steps for each Alertmanager group. firing: the alerts now in Alertmanager.
+    """
 
     metrics: Server
     week: Week
@@ -125,7 +131,7 @@ class _Way:
     """The names of the alerts that always fire."""
 
     @classmethod
-    def of(cls, metrics: Server, alerts: Server, now: float) -> _Way:
+    def load(cls, metrics: Server, alerts: Server, now: float) -> _Way:
         alerting, week = part(prometheus.configuration(metrics), "alerting"), Week(now)
         common, configuration = parts(alerting, "alert_relabel_configs"), alertmanager.configuration(alerts)
         groups = parts(alerting, "alertmanagers") or [{}]
@@ -145,7 +151,7 @@ class _Way:
         )
 
     def examples(self, rule: rules.AlertingRule) -> list[Labels]:
-        """Return the labels of the alerts that the rule would fire for today's series, as far as they decide."""
+        """Return sample label sets for the rule's current series, with the labels that affect delivery."""
         inherited = sorted(self._deciding() - (rule.labels.keys() - rule.external))
         found = list[Labels]()
         if inherited:
@@ -183,8 +189,8 @@ class _Way:
             return [Obstacle(self.metrics.object, ALERT_DROPPED, does, ALERT_DROPPED.remediation)]
         return [*self._inhibiting(sent), *self._silencing(sent), *self._of_routes(sent)]
 
-    def for_good(self, labels: Labels) -> list[Obstacle]:
-        """Return what mutes an alert that has a route to somebody, and does not end by itself."""
+    def find_permanent_obstacles(self, labels: Labels) -> list[Obstacle]:
+        """Return the obstacles that permanently mute an alert that has a working receiver."""
         sent = self._relabelled(labels)
         if isinstance(sent, Dropped) or not self._sending(sent):
             return []
@@ -199,7 +205,7 @@ class _Way:
         return next((result for result in results if not isinstance(result, Dropped)), results[0])
 
     def _sources(self, inhibition: JsonObject) -> list[Labels]:
-        """Return the alerts by which it inhibits now. Of a critical one somebody is told, so that hides nothing."""
+        """Return an inhibit rule's firing source alerts, except critical ones, which page someone anyway."""
         return [
             alert
             for alert in self.firing
@@ -215,7 +221,7 @@ class _Way:
                 mutual = routing.accept(source, labels) and routing.accept(target, alert)
                 equal = all(alert.get(name) == labels.get(name) for name in inhibition.get("equal") or ())
                 if equal and not mutual:
-                    does = f"it fires, and by the inhibit rule for {', '.join(map(str, target))} it mutes {{alerts}}"
+                    does = f"the alert fires, so the inhibit rule for {', '.join(map(str, target))} mutes {{alerts}}"
                     yield Obstacle(
                         Ref("Alert", "", str(alert.get("alertname"))),
                         INHIBITED,
@@ -232,8 +238,8 @@ class _Way:
                 yield Obstacle(
                     Ref("Silence", "", silence["id"]),
                     SILENCED,
-                    f"by {', '.join(map(str, matchers))} it mutes {{alerts}}",
-                    f"End it: amtool silence expire {silence['id']}",
+                    f"the silence for {', '.join(map(str, matchers))} mutes {{alerts}}",
+                    f"Expire the silence: amtool silence expire {silence['id']}",
                     minutes,
                     chosen=any(
                         matcher.label == "alertname" and labels["alertname"] in matcher.value.split("|")
@@ -249,7 +255,7 @@ class _Way:
             receiver = routing.receivers(self.configuration, labels)[0].name
             advice = ALERT_NOT_ROUTED.remediation
             yield Obstacle(
-                Ref("Receiver", "", receiver), ALERT_NOT_ROUTED, "it sends nothing, and gets {alerts}", advice
+                Ref("Receiver", "", receiver), ALERT_NOT_ROUTED, "the receiver has no integration but gets {alerts}", advice
             )
         elif minutes := WEEK_MINUTES.intersection(*map(self._muted, sending)):
             route = sending[0]
@@ -257,7 +263,7 @@ class _Way:
                 *(f"the mute interval {name}" for name in route.muted),
                 *(f"the active interval {name}" for name in route.active),
             )
-            does = f"by {' and '.join(names)}, its route holds back {{alerts}}"
+            does = f"because of {' and '.join(names)}, its route holds back {{alerts}}"
             yield Obstacle(Ref("Receiver", "", route.receiver.name), MUTED, does, MUTED.remediation, minutes)
         elif all(seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in sending):
             does = f"its route waits {sending[0].wait} before it sends {{alerts}}"

@@ -1,4 +1,4 @@
-"""The alerts that fire in a cluster of which nothing is known: its Alertmanager or Prometheus is found by its pods."""
+"""List firing alerts without an inventory, by discovering the Alertmanager or Prometheus pods."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _ALERTMANAGER, _PROMETHEUS = "alertmanager", "prometheus"
 _PORTS = {_ALERTMANAGER: 9093, _PROMETHEUS: 9090}
 _URGENT = frozenset({"critical", "page", "emergency", "fatal", "error", "high"})
 _IDLE = frozenset({"none", "info", "debug"})
-"""The severities of alerts that ask for nothing."""
+"""The severities of alerts that need no action."""
 _HEARTBEATS = frozenset({"watchdog", "deadmansswitch", "deadmanssnitch", "infoinhibitor"})
 _ALERTS: Shape = [{"labels": dict}]
 
@@ -35,7 +35,7 @@ class Refused(CannotObserve):
 
 @dataclass(frozen=True, slots=True)
 class Firing:
-    """sources: the pods that were asked. findings: an urgent alert is a problem, any other a warning."""
+    """Firing alerts. sources: the queried pods. findings: problems if urgent, otherwise warnings."""
 
     sources: tuple[str, ...]
     findings: tuple[Finding, ...]
@@ -56,13 +56,10 @@ class _Pod:
 
 
 def firing(api: Api) -> Firing | None:
-    """Return what fires and is neither silenced nor inhibited; None if the cluster has neither program.
+    """Return the firing, unsuppressed alerts; None if neither Alertmanager nor Prometheus runs.
 
-    It lists the running pods, and asks one of each Alertmanager; without any, one of each Prometheus.
-
-    Raises:
-        CannotObserve: one does not answer; `Refused`, if the user may not ask it.
-
+    Queries one pod of each Alertmanager or, if there is none, of each Prometheus. Raises CannotObserve if a pod does
+    not respond, and `Refused` if the user lacks permission.
     """
     running = api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
     if pods := _pods_of(_ALERTMANAGER, running):
@@ -135,7 +132,7 @@ def _flags(container: JsonObject) -> dict[str, str]:
 
 
 def _asked(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
-    """Ask by port forwarding, which no NetworkPolicy stops, or else by the proxy, which only needs `get`."""
+    """Query a pod by port forwarding, which NetworkPolicies allow, or else by the proxy (`get` only)."""
     what = f"the alerts of {pod}"
     server = Server(
         Ref("Pod", pod.namespace, pod.name),
@@ -150,7 +147,7 @@ def _asked(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
     except Failed as failed:
         raise CannotObserve(what, api.vantage.name, failed.finding.message) from None
     except ValueError as error:
-        raise CannotObserve(what, api.vantage.name, f"the answer is no list of alerts: {error}") from None
+        raise CannotObserve(what, api.vantage.name, f"the response is not a list of alerts: {error}") from None
 
 
 def _by_proxy(api: Api, pod: _Pod, path: str) -> object:
@@ -160,7 +157,7 @@ def _by_proxy(api: Api, pod: _Pod, path: str) -> object:
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(what, api.vantage.name, str(reply))
     if reply.status == HTTPStatus.FORBIDDEN:
-        why = f"that needs the right to get pods/proxy, or to create pods/portforward, in {pod.namespace}"
+        why = f"this requires permission to get pods/proxy, or to create pods/portforward, in {pod.namespace}"
         raise Refused(what, api.vantage.name, why)
     if reply.status != HTTPStatus.OK:
         raise CannotObserve(what, api.vantage.name, f"HTTP {reply.status} through the API server's proxy")

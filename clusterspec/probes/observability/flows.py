@@ -1,4 +1,4 @@
-"""Series, log lines and notifications that used to flow and have stopped, or that run away."""
+"""Detect series, log lines and notifications whose volume has collapsed or surged."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ FLOW_STOPPED = Rule(
         "Series must fall to a tenth; the others must be absent for an hour, after a week without a pause."
     ),
     remediation="Compare what the source sends with what the store has.",
-    failing="A namespace had lines at every reading of a week, and has none today.",
+    failing="A namespace logged continuously for a week and has no lines today.",
     harmless="A namespace whose pods were removed has no more lines.",
 )
 FLOW_RUNS_AWAY = Rule(
     "FlowRunsAway",
     summary=(
         "Series, log lines or notifications have multiplied. "
-        "They must be many, and ten times the most so far; notifications five times."
+        "The volume must be high and ten times the previous peak (five times for notifications)."
     ),
     remediation="Find the source that has grown.",
     failing="A target had 2,000 series, and has 90,000.",
@@ -38,11 +38,11 @@ FLOW_RUNS_AWAY = Rule(
 
 _FACTOR = 10
 _MANY_SERIES, _FEW_SERIES = 5000, 10
-"""Of one target."""
+"""Thresholds for the series count of one target."""
 _LINES_SECONDS, _MANY_LINES_PER_SECOND = 300, 50
 _NOTIFICATIONS_SECONDS, _MANY_NOTIFICATIONS_PER_SECOND, _NOTIFICATIONS_FACTOR = 600, 3 / 60, 5
 _STILL_SECONDS = 60
-"""What has run away is no finding once it has been calm for so long."""
+"""A surge is no longer reported once the rate has been normal for this long."""
 _EVENTS = ("_total", "_count", "_sum", "_bucket")
 """A program may offer such a metric only after the first event since its start."""
 
@@ -77,7 +77,7 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
                 FLOW_STOPPED,
                 ready[subject],
                 said,
-                remediation="Compare its labels and ports with its monitor.",
+                remediation="Compare the pod's labels and ports with its monitor.",
             )
         elif kind == "metric":
             metric, _, job = subject.partition(" ")
@@ -90,7 +90,7 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
                 and not series.offering(server, metric)
             ):
                 names = ", ".join(sorted(readers[metric]))
-                said = f"it is up, and lacks {metric} {change.since}; that is read by {names}"
+                said = f"it is up, and lacks {metric} {change.since}; the metric is read by {names}"
                 advice = "Check whether an upgrade has renamed the metric, or a setting has switched it off."
                 yield Finding.of(
                     FLOW_STOPPED, monitors.get(job, Ref("ScrapeJob", "", job)), said, remediation=advice
@@ -124,7 +124,7 @@ def _of_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
             FLOW_STOPPED,
             monitor,
             said,
-            remediation="Check its metric_relabel_configs, and what its targets answer.",
+            remediation="Check its metric_relabel_configs, and what its targets return.",
         )
     if change := flow.ran_away(_FACTOR, _MANY_SERIES):
         said = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
@@ -132,7 +132,7 @@ def _of_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
             FLOW_RUNS_AWAY,
             monitor,
             said,
-            remediation="Find the label with the many values under Status, TSDB Status.",
+            remediation="Find the high-cardinality label under Status, TSDB Status.",
         )
 
 
@@ -165,7 +165,7 @@ def of_lines(
             yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), said, remediation=advice)
         change = flow.ran_away(_FACTOR, _MANY_LINES_PER_SECOND)
         if change and rates(now, _STILL_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
-            said = f"it logs {change.present:.0f} lines a second {change.since}; the most before was {change.usual:.1f}"
+            said = f"it logs {change.present:.0f} lines a second {change.since}; the previous peak was {change.usual:.1f}"
             yield Finding.of(
                 FLOW_RUNS_AWAY,
                 Ref("Namespace", "", namespace),
@@ -175,7 +175,7 @@ def of_lines(
 
 
 def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> Iterator[Finding]:
-    """Yield that a steady flow of notifications has ended, or that they flood. alerts: Alertmanager's object."""
+    """Yield findings if steady notifications have stopped or surged. alerts: the Alertmanager object."""
 
     def rates(end: float, seconds: int = _NOTIFICATIONS_SECONDS) -> Reading:
         sent = f"sum by (integration) (rate(alertmanager_notifications_total[{seconds}s]))"
@@ -197,7 +197,7 @@ def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> It
             sends = (
                 f"it sends {change.present * 3600:.0f} notifications an hour by {integration} {change.since}"
             )
-            said = f"{sends}; the most before was {change.usual * 3600:.0f}"
+            said = f"{sends}; the previous peak was {change.usual * 3600:.0f}"
             yield Finding.of(
                 FLOW_RUNS_AWAY,
                 alerts,

@@ -1,4 +1,4 @@
-"""Grafana's data sources and dashboards, by its HTTP API. Written from its description: the lab has no Grafana."""
+"""Grafana data sources and dashboards. Based on the HTTP API documentation; the lab has no Grafana."""
 
 from __future__ import annotations
 
@@ -18,22 +18,22 @@ from clusterspec.probes.observability.servers import Server
 NO_DATA_SOURCE = Rule(
     "NoDataSource",
     summary="Grafana has no data source.",
-    remediation="Check its provisioning.",
+    remediation="Check Grafana's data source provisioning.",
     failing="The ConfigMap that provisions the data sources is not mounted.",
-    harmless="Its only data source was added by hand.",
+    harmless="The only data source was added by hand.",
 )
 DATA_SOURCE_UNHEALTHY = Rule(
     "DataSourceUnhealthy",
-    summary="A data source of Grafana does not work.",
-    remediation="Correct its URL, or start its server.",
-    failing="Its URL names a Service that does not exist.",
-    harmless="Its plugin has no health check, and its server answers.",
+    summary="A Grafana data source does not work.",
+    remediation="Correct the data source's URL, or start its server.",
+    failing="The URL names a Service that does not exist.",
+    harmless="The plugin has no health check, but the server responds.",
     former_reasons=("Unhealthy",),
 )
 NODE_NOT_OFFERED = Rule(
     "NodeNotOffered",
-    summary="No variable of a dashboard of nodes offers one of the nodes.",
-    remediation="Check that its exporter is scraped.",
+    summary="A node cannot be selected in any variable of a node dashboard.",
+    remediation="Check that the node's exporter is scraped.",
     failing="The exporter of a new node is not scraped.",
     harmless="The dashboard offers the node by its address.",
     former_reasons=("NodeMissing",),
@@ -41,21 +41,21 @@ NODE_NOT_OFFERED = Rule(
 NO_DATA = Rule(
     "NoData",
     summary="A panel of a dashboard has no data for a node.",
-    remediation="Compare the labels in their queries with those of the metrics.",
-    failing="Its queries ask for a job that has been renamed.",
+    remediation="Compare the labels in the panel's queries with those of the metrics.",
+    failing="The panel queries a job that has been renamed.",
     harmless="One of the panel's two queries has data.",
 )
 
 
 _THROUGH = {"alertmanager": "/api/v2/status", "loki": "/loki/api/v1/labels"}
-"""What decides after a failed health check: Alertmanager's plugin has none, and Loki 2.6 does not know its query."""
+"""Fallback health paths: the Alertmanager plugin has no check, and Loki 2.6 rejects Grafana's."""
 _NO_CHECK = frozenset({"plugin.unavailable", "plugin.notImplemented"})
 _VARIABLE = re.compile(r"\$\{(\w+)(?::\w+)?\}|\$(\w+)|\[\[(\w+)\]\]")
 _LABEL_VALUES = re.compile(r"\s*label_values\((?:(.+),)?\s*(\w+)\s*\)\s*", re.DOTALL)
 
 
 def unhealthy(server: Server) -> Iterator[Finding]:
-    """Yield each data source that does not work; also that there is none."""
+    """Yield a finding for each broken data source, or if there is no data source."""
     sources: list[JsonObject] = server.json("/api/datasources")
     if not sources:
         yield Finding.of(NO_DATA_SOURCE, server.object, "it has no data source")
@@ -103,7 +103,7 @@ def without_data(
 
 @dataclass(frozen=True, slots=True)
 class _Dashboard:
-    """What a browser does with a dashboard of Prometheus' queries."""
+    """Evaluates a dashboard's variables and Prometheus queries as a browser would."""
 
     server: Server
     model: JsonObject
@@ -172,7 +172,7 @@ class _Dashboard:
         return any(value is not None for column in columns for value in cast("list[object]", column))
 
     def _source(self, reference: object, chosen: Mapping[str, str]) -> str:
-        """Return the UID of the data source with this UID or name; of the default one for nothing."""
+        """Resolve a data source UID or name to a UID. An empty reference means the default data source."""
         text = cast("JsonObject", reference).get("uid") if isinstance(reference, dict) else reference
         wanted = _filled(str(text or ""), chosen)
         found = (one["uid"] for one in self._default_first() if wanted in {"", one["uid"], one["name"]})

@@ -1,4 +1,4 @@
-"""Readings of what flows, from earlier runs and from a store's own past, and the time since which one has changed."""
+"""Detect changes in series, log and notification volume, using earlier runs and the store's history."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _FEWEST_READINGS = 3
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """A flow differs since a reading that is `age` seconds old. usual: the earlier amount that is nearest to it."""
+    """A change in volume first seen `age` seconds ago. usual: the closest earlier amount."""
 
     usual: float
     present: float
@@ -31,7 +31,7 @@ class Change:
 
     @property
     def since(self) -> str:
-        """Its duration in words."""
+        """The duration of the change, for messages."""
         return f"for at least {span(self.age)}" if self.age else "now"
 
 
@@ -42,18 +42,18 @@ class Flow:
     amounts: tuple[tuple[float, float], ...]
 
     def collapsed(self, factor: float) -> Change | None:
-        """For what does not depend on the time of day: it has fallen by this factor below the readings just before."""
+        """Detect a drop by `factor` below the preceding readings. Suits flows without a daily cycle."""
         return self._change(lambda before, after: _fall(before[-_FEWEST_READINGS:], after, factor))
 
     def ceased(self) -> Change | None:
-        """For what may rest: it has been zero for an hour, after a week in which it never was."""
+        """Detect an hour at zero after a week of nonzero readings. Suits flows that may pause."""
         change = self._change(lambda before, after: min(before) if min(before) and not any(after) else None)
         if change and change.age >= HOUR and self.amounts[0][0] - change.age >= 7 * DAY:
             return change
         return None
 
     def ran_away(self, factor: float, least: float) -> Change | None:
-        """It is at least so much, and has risen by this factor above all that it ever was."""
+        """Detect a rise to at least `least` that exceeds the previous peak by `factor`."""
         if not self.amounts or self.amounts[-1][1] < least:
             return None
         return self._change(lambda before, after: max(before) if min(after) > max(before) * factor else None)
@@ -84,7 +84,7 @@ class History:
         return sorted(set(self.present).union(*self.earlier.values()))
 
     def level(self, name: str) -> Flow:
-        """Return a flow that was not measured where a reading lacks it; none if it is not measured now."""
+        """Return a flow, skipping readings that lack it. The flow is empty if it has no current reading."""
         readings = {**self.earlier, 0.0: self.present}.items() if name in self.present else ()
         return Flow(tuple((age, reading[name]) for age, reading in readings if name in reading))
 
@@ -95,14 +95,14 @@ class History:
 
 
 class Past:
-    """Reads a store's past once, however often a scenario looks at the present."""
+    """Reads a store's history once and caches it while a scenario polls the current values."""
 
     def __init__(self, remember: Remember) -> None:
         self._remember = remember
         self._readings: dict[float, Reading] | None = None
 
     def history(self, read: Callable[[float], Reading], now: float) -> History:
-        """read: returns the reading of a Unix time."""
+        """Return the earlier and current readings. read: returns the reading at a Unix time."""
         if self._readings is None:
             new = {f"{now - age:.0f}": read(now - age) for age in _LOOK_BACK_SECONDS}
             kept = self._remember(lambda before: _thinned(before | new, now))
@@ -112,7 +112,7 @@ class Past:
 
 
 def _thinned(readings: dict[str, Reading], now: float) -> dict[str, Reading]:
-    """Keep one of each hour, so that frequent runs need no more room."""
+    """Keep one reading per hour, so that frequent runs need no extra space."""
     times = sorted(int(time) for time, reading in readings.items() if reading and time.isdigit())
     hourly = {time // HOUR: time for time in times if 0 <= now - time < _KEPT_SECONDS}
     return {str(time): readings[str(time)] for time in hourly.values()}

@@ -12,7 +12,7 @@ from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 WEEK_MINUTES = frozenset(range(7 * 24 * 60))
-"""A minute is a number; 0 is the present one."""
+"""All minutes of the coming week, as offsets from now."""
 _WEEKDAYS = ("sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday")
 
 
@@ -73,7 +73,7 @@ def _contains(period: JsonObject, time: datetime) -> bool:
 
 
 def _within(value: int, ranges: Iterable[object], last_day: int) -> bool:
-    """ranges: as Alertmanager prints them: "monday:friday", "3", and "-3:-1" for the last days of a month."""
+    """Return whether a value is in a range such as "monday:friday", "3" or "-3:-1" (a month's last days)."""
 
     def number(text: str) -> int:
         written = _WEEKDAYS.index(text) if text in _WEEKDAYS else int(text)

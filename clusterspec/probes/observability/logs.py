@@ -1,4 +1,4 @@
-"""One question to a log store, in the dialect of Loki or of VictoriaLogs: lines with labels and a text, in a window."""
+"""Query Loki or VictoriaLogs for log lines by labels, text and time window."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _RANGE = "/loki/api/v1/query_range"
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """labels: a value of None stands for any. start, end: Unix times, the end excluded. most: how many lines."""
+    """A log query. labels: None matches any value. start, end: Unix times, end exclusive. most: line limit."""
 
     labels: Mapping[str, str | None]
     start: float
@@ -47,11 +47,11 @@ class Store(Protocol):
 
     @property
     def server(self) -> Server:
-        """Its server."""
+        """The store's HTTP server."""
         ...
 
     def lines(self, question: Question) -> list[Line]:
-        """Return the lines, the oldest first. Of more than `most`, the store chooses."""
+        """Return matching lines, oldest first. If more than `most` match, the store chooses which."""
         ...
 
     def values(self, label: str, start: float, end: float) -> frozenset[str]:
@@ -63,7 +63,7 @@ class Store(Protocol):
         ...
 
     def retention(self) -> float | None:
-        """Return for how many seconds it is configured to keep and return lines; None: for ever."""
+        """Return the configured retention in seconds; None if unlimited."""
         ...
 
     def dropped(self) -> Mapping[str, float]:
@@ -99,7 +99,7 @@ class Loki:
             if len(page) < size:
                 break
             if page[-1].at == start and len(found) < question.most:
-                why = f"{size} lines have the same time, which is Loki's limit for one answer"
+                why = f"{size} lines have the same time, which is Loki's limit for one response"
                 raise CannotObserve("all lines", self.server.vantage.name, why)
             start = page[-1].at
         return found[: question.most]

@@ -14,8 +14,8 @@ from clusterspec.probes.observability.servers import Server, span
 
 NOT_DELIVERED = Rule(
     "NotDelivered",
-    summary="A receiver does not get the notifications of Alertmanager.",
-    remediation="Its log names the receiver and the error; correct that receiver.",
+    summary="A receiver does not get Alertmanager's notifications.",
+    remediation="Find the receiver and the error in Alertmanager's log, and correct that receiver.",
     failing="The last request to the webhook was answered with 401.",
     harmless="One request failed hours ago, and all later ones have passed.",
 )
@@ -71,7 +71,7 @@ def _rises(metrics: Server, counter: str, now: float) -> dict[str, list[float]]:
         values = series["values"]
         is_new = values[0][0] > now - _WINDOW_SECONDS + _STEP_SECONDS
         for (_, before), (time, after) in pairwise([(0.0, "0"), *values] if is_new else values):
-            # A counter that has fallen has started anew.
+            # A counter that decreased was reset by a restart.
             if after != before:
                 found.setdefault(series["metric"].get("integration", ""), set()).add(time)
     return {integration: sorted(times) for integration, times in found.items()}

@@ -20,35 +20,35 @@ if TYPE_CHECKING:
 TARGET_DOWN = Rule(
     "TargetDown",
     summary="Prometheus cannot scrape a target.",
-    remediation="Make it answer at this address, or correct its monitor.",
+    remediation="Make the target serve metrics at this address, or correct its monitor.",
     failing="An exporter refuses the connection.",
     harmless="The target is in the namespace of a scenario.",
 )
 NO_TARGET = Rule(
     "NoTarget",
-    summary="Prometheus scrapes nothing, or a job for all nodes has no target on one.",
-    remediation="Check that its DaemonSet tolerates the node's taints, and the selector of its monitor.",
+    summary="Prometheus has no targets, or a per-node job has no target on a node.",
+    remediation="Check that the exporter's DaemonSet tolerates the node's taints, and the selector of its monitor.",
     failing="The exporter does not tolerate the taint of the control-plane nodes.",
     harmless="The target on a node is known only by the node's address.",
 )
 SELECTS_NOTHING = Rule(
     "SelectsNothing",
     summary="A scrape pool has no target.",
-    remediation="Compare its selector, namespaces and port name with the Service or pod, and check that this runs.",
+    remediation="Compare the monitor's selector, namespaces and port name with the Service or pod, and check that the pod is running.",
     failing="A ServiceMonitor names a port that its Service lacks.",
     harmless="The pool's only target is down.",
 )
 NOT_LOADED = Rule(
     "NotLoaded",
     summary="Prometheus has not loaded a monitor or a PrometheusRule.",
-    remediation="Give it the labels that the Prometheus selects; the operator's log says if it rejects it.",
+    remediation="Add the labels that Prometheus selects, and check the operator's log for a rejection.",
     failing="A ServiceMonitor lacks the label `release`.",
     harmless="A PrometheusRule has no rule.",
 )
 STALE_SAMPLES = Rule(
     "StaleSamples",
     summary="The newest sample of a job is older than three of its intervals.",
-    remediation="Read its log: a full or read-only volume stops it from storing samples.",
+    remediation="Read the Prometheus log: a full or read-only volume stops it from storing samples.",
     failing="Prometheus' volume is full, and it stores nothing.",
     harmless="A job is scraped once an hour.",
 )
@@ -58,7 +58,7 @@ CONFIGURATION_REJECTED = Rule(
         "Prometheus or Alertmanager says that its last reload has failed, "
         "and runs with an earlier configuration."
     ),
-    remediation="Its log names the error; correct it.",
+    remediation="Correct the configuration error shown in the server's log.",
     failing="A rule file has a syntax error.",
     harmless="A later reload has succeeded.",
     former_reasons=("ReloadFailed",),
@@ -84,7 +84,7 @@ _NODE = (
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """What Prometheus scrapes. health: "up", "down" or "unknown". node, pod: "" if it has none. interval: seconds."""
+    """A scrape target. health: "up", "down" or "unknown". node, pod: "" if it has none. interval: seconds."""
 
     pool: str
     job: str
@@ -103,7 +103,7 @@ class Target:
 
     @property
     def monitor(self) -> Ref:
-        """The object that declares it."""
+        """The monitor or scrape job that declares the target."""
         return _monitor(self.pool)
 
     def is_on(self, node: str, address: str) -> bool:
@@ -117,7 +117,7 @@ class Target:
             TARGET_DOWN,
             Ref("Target", "", f"{self.job}/{self.pod or self.node or urlsplit(self.url).netloc}"),
             f"{self.url}{self.node and f' on {self.node}'}: {self.error or 'not scraped yet'}",
-            remediation=f"Make it answer at this address, or correct {_monitor(self.pool)}.",
+            remediation=f"Make the target serve metrics at this address, or correct {_monitor(self.pool)}.",
         )
 
 
@@ -128,7 +128,7 @@ def query(server: Server, expression: str, at: float | None = None) -> list[Samp
 
 
 def configuration(server: Server) -> JsonObject:
-    """Return the configuration in effect; it has no secret."""
+    """Return the active configuration, in which Prometheus redacts secrets."""
     return loaded(part(server.json("/api/v1/status/config"), "data").get("yaml", ""))
 
 
@@ -154,7 +154,7 @@ def targets(server: Server) -> tuple[Target, ...]:
 
 
 def down(server: Server) -> Iterator[Finding]:
-    """Yield each target that is not up; also that there is none."""
+    """Yield a finding for each target that is down, or if there are no targets."""
     found = targets(server)
     if not found:
         yield _without_targets(server)
@@ -212,20 +212,20 @@ def stale(server: Server) -> Iterator[Finding]:
 
 
 def overdue(interval: float) -> float:
-    """Return after how many seconds something that is repeated at this interval has stopped."""
+    """Return the age in seconds at which a task with this interval counts as stalled."""
     return 3 * interval + 30
 
 
 def not_reloaded(server: Server) -> Iterator[Finding]:
-    """Yield that the last reload of the configuration failed."""
+    """Yield a finding if the last reload of the configuration failed."""
     state = part(server.json("/api/v1/status/runtimeinfo"), "data")
     if state.get("reloadConfigSuccess") is not True:
-        said = f"it runs with its configuration of {state.get('lastConfigTime')}, and would not start again"
+        said = f"Prometheus still runs the configuration loaded at {state.get('lastConfigTime')} and would fail to restart"
         yield Finding.of(
             CONFIGURATION_REJECTED,
             server.object,
             said,
-            remediation="Its log names the file and the line; correct it.",
+            remediation="Correct the file and line shown in the Prometheus log.",
         )
 
 

@@ -1,4 +1,4 @@
-"""What an expression of PromQL reads, and the series that an alerting rule would fire for."""
+"""Extract the selectors of a PromQL expression, and disable its thresholds."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def selectors(expression: str) -> Iterator[Selector]:
 
 
 def without_thresholds(expression: str) -> str:
-    """Return the expression with comparisons that keep every series, also those that are well."""
+    """Return the expression with comparisons that keep every series, including healthy ones."""
     return _TOKEN.sub(
         lambda token: f"{token[0]} bool " if token["comparison"] and not token["bool"] else token[0],
         expression,

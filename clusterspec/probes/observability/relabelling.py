@@ -1,4 +1,4 @@
-"""What Prometheus' relabelling makes of the labels of an alert or a sample."""
+"""Apply Prometheus relabelling rules to the labels of an alert or a sample."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _REFERENCE = re.compile(r"\$(?:(\$)|\{(\w+)\}|(\w+))")
 
 @dataclass(frozen=True, slots=True)
 class Dropped:
-    """The step that drops them, and its position from 1."""
+    """The relabelling step that dropped an alert or sample, and its 1-based position."""
 
     step: JsonObject
     position: int
@@ -31,7 +31,7 @@ def read_by(steps: Iterable[JsonObject]) -> set[str]:
 
 
 def relabelled(labels: Mapping[str, str], steps: Iterable[JsonObject]) -> dict[str, str] | Dropped:
-    """Return the labels after all steps, as Prometheus prints these. Raises CannotObserve."""
+    """Apply steps from the running Prometheus configuration to the labels. Raises CannotObserve."""
     present = dict(labels)
     for position, step in enumerate(steps, start=1):
         following = _applied(step, present)

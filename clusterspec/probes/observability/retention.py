@@ -1,7 +1,7 @@
-"""Whether the stores keep what is promised, and have room for it.
+"""Check that the metrics and log stores meet the required retention and have enough space.
 
-A store cannot have data from before its installation. That time is taken from its Service and not from its oldest data,
-so that a store which has lost its data does not pass for a young one.
+A store cannot have data from before its installation. The installation time comes from its Service, not its oldest
+data, so that a store that lost its data is not mistaken for a new one.
 """
 
 from __future__ import annotations
@@ -25,14 +25,14 @@ if TYPE_CHECKING:
 
 RETENTION_SHORT = Rule(
     "RetentionShort",
-    summary="A store keeps its data for less time than the inventory promises.",
-    remediation="Raise its retention, or lower it in the inventory.",
-    failing="Prometheus keeps 10 days, and 30 are promised.",
+    summary="A store keeps its data for less time than the inventory requires.",
+    remediation="Raise the store's retention, or lower the required retention in the inventory.",
+    failing="Prometheus keeps 10 days, but 30 days are required.",
     harmless="The store has a size limit and no time limit.",
 )
 HISTORY_LOST = Rule(
     "HistoryLost",
-    summary="A store lacks data that is younger than the promised retention and than its installation.",
+    summary="A store is missing data from after its installation and within the required retention.",
     remediation="Check that its data is on a persistent volume, and that no size limit deletes it early.",
     failing="Prometheus is a month old, and writes to an emptyDir.",
     harmless="Prometheus was installed a day ago.",
@@ -40,16 +40,16 @@ HISTORY_LOST = Rule(
 STORE_FULL = Rule(
     "StoreFull",
     summary="A store of metrics or logs accepts no more data.",
-    remediation="Enlarge its volume, or collect less.",
+    remediation="Expand the store's volume, or collect less data.",
     failing="VictoriaLogs has turned read-only.",
-    harmless="It has reached its size limit, and deletes its oldest data.",
+    harmless="The store has reached its size limit, and deletes its oldest data.",
 )
 NO_ROOM = Rule(
     "NoRoom",
-    summary="A store will be full, or delete data, before it has that of the promised time.",
-    remediation="Enlarge its volume, or collect less.",
-    failing="It grows by 1 GiB a day on 10 GiB, and 30 days are promised.",
-    harmless="It grows as fast, and 5 days are promised.",
+    summary="A store will fill up or delete data before it reaches the required retention.",
+    remediation="Expand the store's volume, or collect less data.",
+    failing="The store grows by 1 GiB a day on a 10 GiB volume, and 30 days are required.",
+    harmless="The store grows by 1 GiB a day on a 10 GiB volume, and 5 days are required.",
 )
 
 
@@ -81,12 +81,12 @@ class Usage:
 
 
 def oldest(server: Server, age: float, now: float) -> float:
-    """Return the Unix time by which a store must have data that is to be so old. A new one has an hour to start."""
+    """Return the Unix time at which to expect data of this age. A new store gets an hour's grace."""
     return min(now, max(now - age + min(HOUR, age / 2), server.created + HOUR))
 
 
 def metrics_lost(server: Server, promised: float, now: float) -> Iterator[Finding]:
-    """Yield that Prometheus keeps samples for less than so many seconds, or has none that is so old."""
+    """Yield findings if Prometheus' retention or oldest sample falls short of `promised` seconds."""
     yield from _shorter(server, _metrics_retention(server), promised)
     at = oldest(server, promised, now)
     if not prometheus.query(server, "count(count_over_time(up[1d]))", at):
@@ -94,7 +94,7 @@ def metrics_lost(server: Server, promised: float, now: float) -> Iterator[Findin
 
 
 def logs_lost(store: Store, label: str, promised: float, now: float) -> Iterator[Finding]:
-    """Yield that a store keeps lines for less than so many seconds, or lacks last night's or ones that old."""
+    """Yield findings if log retention is under `promised` seconds, or old or overnight lines are missing."""
     yield from _shorter(store.server, store.retention(), promised)
     for age in sorted({min(DAY / 2 + HOUR, promised), promised}):
         at = oldest(store.server, age, now)
@@ -104,14 +104,14 @@ def logs_lost(store: Store, label: str, promised: float, now: float) -> Iterator
 
 
 def _metrics_retention(server: Server) -> float | None:
-    """It says "1w", "15GiB" or "1w or 15GiB"."""
+    """Return the retention in seconds. Prometheus reports "1w", "15GiB" or "1w or 15GiB"."""
     said = str(part(server.json("/api/v1/status/runtimeinfo"), "data").get("storageRetention", ""))
     return seconds(" ".join(word for word in said.split() if not word.endswith("B"))) or None
 
 
 def _shorter(server: Server, kept: float | None, promised: float) -> Iterator[Finding]:
     if kept is not None and kept < promised:
-        said = f"it keeps its data for {span(kept)}, and {span(promised)} are promised"
+        said = f"retention is {span(kept)}; the inventory requires {span(promised)}"
         yield Finding.of(RETENTION_SHORT, server.object, said)
 
 
@@ -124,7 +124,7 @@ def _lost(server: Server, what: str, age: float, now: float) -> Finding:
 
 
 def of_metrics(server: Server, now: float) -> Usage:
-    """Return Prometheus' space: by its blocks, or before it has a few by the least size of a sample, one byte."""
+    """Return Prometheus' disk usage. Until it has a few blocks, assume the minimum of one byte per sample."""
     own = server.metrics()
 
     def tsdb(name: str) -> float:
@@ -144,7 +144,7 @@ def of_metrics(server: Server, now: float) -> Usage:
 def of_logs(store: Store, metrics: Server | None, now: float) -> Usage | None:
     """Return a log store's space; None if neither it nor Prometheus knows how much it holds."""
     server, kept = store.server, store.deletes_after() if isinstance(store, Loki) else store.retention()
-    # The lines of a start are no measure of a day.
+    # Average over at least a day, because startup logs are not representative.
     age = max(min(now - server.created, kept or now), DAY)
     if isinstance(store, VictoriaLogs):
         own = server.metrics()
@@ -163,23 +163,23 @@ def of_logs(store: Store, metrics: Server | None, now: float) -> Usage | None:
 
 
 def on_volume(usage: Usage, api: Api, server: Server, metrics: Server | None) -> Usage:
-    """Return it with the size of its volumes: by the kubelet's figures in Prometheus, or else as they are claimed."""
+    """Add the volume size to `usage`, from kubelet metrics or else from the PVCs' capacity."""
     free = _volumes(metrics, server, "available")
     if free is not None:
         return replace(usage, volume=usage.held + free)
     if usage.volume is not None or not server.claims:
         return usage
     path = f"/api/v1/namespaces/{server.namespace}/persistentvolumeclaims"
-    claims = [one for one in api.list("the claims", path) if one["metadata"]["name"] in server.claims]
+    claims = [one for one in api.list("the PVCs", path) if one["metadata"]["name"] in server.claims]
     return replace(
         usage, volume=sum(_bytes(part(one, "status", "capacity").get("storage", "")) for one in claims)
     )
 
 
 def cramped(usage: Usage, promised: float) -> Iterator[Finding]:
-    """Yield that a store is full, or will be before it has the data of its retention.
+    """Yield a finding if a store is full or will fill up before it reaches its retention.
 
-    One that deletes nothing must have room for the promised time on top of what it holds.
+    A store that never deletes needs space for the required period in addition to its current data.
     """
     needs = usage.working + usage.growth * promised
     if usage.kept is None:

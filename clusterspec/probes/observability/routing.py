@@ -1,4 +1,4 @@
-"""Which receivers Alertmanager chooses for the labels of an alert, as `amtool config routes test` says it."""
+"""Resolve an alert's labels to Alertmanager receivers, like `amtool config routes test`."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 _MATCHER = re.compile(r'"?([^"=!]+)"?(=~|!~|!=|=)"(.*)"', re.DOTALL)
-"""As Alertmanager prints one, however it was written."""
+"""A matcher in the normalised form that Alertmanager prints."""
 _CLASSES = {
     "alpha": "A-Za-z",
     "digit": "0-9",
@@ -22,7 +22,7 @@ _CLASSES = {
 
 
 def compiled(expression: str, what: str = "") -> re.Pattern[str]:
-    """Return a regular expression of Go. what: its name in an error. Raises CannotObserve."""
+    """Compile a Go regular expression. what: its name in errors. Raises CannotObserve."""
     pattern = re.sub(r"\[:(\w+):\]", lambda name: _CLASSES.get(name[1], name[0]), expression)
     try:
         return re.compile(pattern)
@@ -53,7 +53,7 @@ class Matcher:
 
 @dataclass(frozen=True, slots=True)
 class Receiver:
-    """integrations: "webhook", "email"; none if it drops all. resolves: one of them reports the end of an alert."""
+    """A receiver. integrations: such as "webhook"; empty if it drops alerts. resolves: has send_resolved."""
 
     name: str
     integrations: frozenset[str]
@@ -163,7 +163,7 @@ def _routed(route: JsonObject, labels: Mapping[str, str], parent: JsonObject) ->
 
 
 def matchers(item: JsonObject, side: str = "") -> Iterator[Matcher]:
-    """Yield those of a route, or of the side "source_" or "target_" of an inhibit rule. Raises CannotObserve."""
+    """Yield the matchers of a route, or an inhibit rule's "source_" or "target_" side. Raises CannotObserve."""
     for key, operator in ((f"{side}match", "="), (f"{side}match_re", "=~")):
         yield from (Matcher(label, operator, str(value)) for label, value in part(item, key).items())
     for text in map(str, item.get(f"{side}matchers") or ()):

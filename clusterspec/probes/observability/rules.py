@@ -22,30 +22,30 @@ if TYPE_CHECKING:
 ALERT_FIRING = Rule(
     "AlertFiring",
     summary="An alert fires; the finding has the name of the alert.",
-    remediation="Follow its runbook.",
-    failing="`KubePersistentVolumeFillingUp` fires for a claim.",
+    remediation="Follow the alert's runbook.",
+    failing="`KubePersistentVolumeFillingUp` fires for a PVC.",
     harmless="`Watchdog` fires, as it always does.",
 )
 NO_RULE = Rule(
     "NoRule",
-    summary="Prometheus has no rule, no critical one, or not the one that the inventory names.",
-    remediation="Check its rule files, or its ruleSelector.",
+    summary="Prometheus has no rules, no critical rule, or lacks a rule named in the inventory.",
+    remediation="Check the Prometheus rule files or ruleSelector.",
     failing="No alerting rule has the severity `critical`.",
     harmless="There are critical rules, and none fires.",
 )
 RULE_FAILED = Rule(
     "RuleFailed",
     summary="Prometheus cannot evaluate a rule.",
-    remediation="Correct its expression.",
+    remediation="Correct the rule's expression.",
     failing="A join finds two series where it expects one.",
     harmless="The expression has no result.",
 )
 NOT_EVALUATED = Rule(
     "NotEvaluated",
     summary="A group of rules was last evaluated more than three of its intervals ago.",
-    remediation="Look for slow queries in it.",
-    failing="A group of 30 seconds was evaluated ten minutes ago.",
-    harmless="A group of an hour was evaluated ten minutes ago.",
+    remediation="Look for slow queries in the rule group.",
+    failing="A group with a 30-second interval was evaluated ten minutes ago.",
+    harmless="A group with a one-hour interval was evaluated ten minutes ago.",
 )
 
 
@@ -79,7 +79,7 @@ class Alert:
 
     @property
     def object(self) -> Ref:
-        """What it is about, by its labels."""
+        """The object that the alert's labels identify."""
         namespace = self.labels.get("namespace")
         names = (
             *(
@@ -94,9 +94,10 @@ class Alert:
 
 @dataclass(frozen=True, slots=True)
 class AlertingRule:
-    """labels: those that each of its alerts has when it leaves Prometheus.
+    """An alerting rule.
 
-    external: those of them that are Prometheus' own, which give way to a label of the series.
+    labels: the labels on all its alerts when they leave Prometheus. external: the names of the external labels among
+    them, which series labels override.
     """
 
     labels: Mapping[str, str]
@@ -152,7 +153,7 @@ def firing(server: Server) -> tuple[Alert, ...]:
 
 
 def critical(server: Server) -> Iterator[Finding]:
-    """Yield the object of each critical alert that fires; also that no rule is critical."""
+    """Yield a finding for each firing critical alert, or if there is no critical rule."""
     for one in firing(server):
         if one.labels.get("severity") == CRITICAL and not SCENARIOS.fullmatch(
             one.labels.get("namespace", "")

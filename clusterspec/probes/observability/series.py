@@ -20,16 +20,16 @@ from clusterspec.probes.observability.servers import Server
 SERIES_DROPPED = Rule(
     "SeriesDropped",
     summary="Relabelling drops series that alerts or dashboards read.",
-    remediation="Correct its metric_relabel_configs (metricRelabelings of a monitor).",
+    remediation="Correct the job's metric_relabel_configs (metricRelabelings of a monitor).",
     failing="A step drops `node_filesystem_avail_bytes`.",
     harmless="A step drops a metric that no rule reads.",
 )
 SERIES_MISSING = Rule(
     "SeriesMissing",
-    summary="The exporter of a node is up, and does not offer the figures of its machine.",
+    summary="A node's exporter is up but does not expose host metrics.",
     remediation="Check the exporter's collectors, and its mounts of the host.",
-    failing="Its collector for file systems is switched off.",
-    harmless="Its series have the node's name in the label `instance`.",
+    failing="The exporter's filesystem collector is disabled.",
+    harmless="The series have the node's name in the label `instance`.",
 )
 JOB_RENAMED = Rule(
     "JobRenamed",
@@ -47,7 +47,7 @@ OF_MACHINES = (
     "node_memory_MemAvailable_bytes",
     "node_network_receive_bytes_total",
 )
-"""What every dashboard of nodes reads from node-exporter."""
+"""The node-exporter metrics that every node dashboard reads."""
 _OF_CONTAINERS = ("container_cpu_usage_seconds_total", "container_memory_working_set_bytes")
 _OF_ANY_NODE_EXPORTER = "node_scrape_collector_success"
 _NAMING_A_NODE = ("instance", "node", "nodename", "kubernetes_node")
@@ -97,7 +97,7 @@ def stored(
 
 
 def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[str]) -> tuple[str, ...]:
-    """Return the usual jobs that exist; and of another name, the one with node-exporters on the most of these nodes."""
+    """Return the `usual` jobs that exist, plus the job that scrapes node-exporter on most nodes."""
     targets, exporters = prometheus.targets(server), offering(server, _OF_ANY_NODE_EXPORTER)
     existing = [job for job in usual if any(target.job == job for target in targets)]
     exporting = Counter(
@@ -114,7 +114,7 @@ def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[s
 
 
 def lacking_on_nodes(server: Server, nodes: Mapping[str, str], jobs: Collection[str]) -> Iterator[Finding]:
-    """Yield each of these jobs that stores nothing, or lacks the figures of a machine. nodes: addresses by name."""
+    """Yield each of these jobs that stores nothing, or lacks host metrics. nodes: addresses by name."""
     yield from prometheus.unexported(server, nodes, jobs)
     targets = [
         target for target in prometheus.targets(server) if target.job in jobs and target.health == "up"
@@ -141,7 +141,7 @@ def lacking_on_nodes(server: Server, nodes: Mapping[str, str], jobs: Collection[
 
 
 def unreadable(server: Server) -> Iterator[Finding]:
-    """Yield what keeps alerts from metrics that are scraped. A metric that nobody offers is no finding."""
+    """Yield findings for scraped metrics that alerts cannot read. Metrics that no target exposes are fine."""
     wanted, targets = read(server), prometheus.targets(server)
     for metric in _OF_CONTAINERS:
         wanted.setdefault(Selector(metric), set())
@@ -157,7 +157,7 @@ def unreadable(server: Server) -> Iterator[Finding]:
 
 
 def _certain(steps: Iterable[JsonObject]) -> list[JsonObject]:
-    """Return the steps; one that depends on labels of the sample, which are not known, changes nothing."""
+    """Return the steps, replacing any that depend on unknown sample labels with a no-op."""
     known, found = {"__name__", "job", "instance", "node"}, list[JsonObject]()
     for step in steps:
         is_known = relabelling.read_by([step]) <= known
@@ -179,7 +179,7 @@ def _dropped(
         alike.setdefault(tuple(target.labels.get(label, "") for label in sources), []).append(target)
     for selector, alerts in wanted.items():
         metric, kept = selector.metric, have.get(selector.metric, set())
-        # Where two jobs scrape one program, as on k3s, one of them is meant to drop the doubles.
+        # Where two jobs scrape one program, as on k3s, one of them is meant to drop the duplicates.
         jobs = {selector.job} if selector.job else {job for job, _ in kept}
         for group in alike.values():
             lacking = [

@@ -31,8 +31,8 @@ if TYPE_CHECKING:
 
 NO_READY_POD = Rule(
     "NoReadyPod",
-    summary="The Service of a server that the inventory names has no ready pod with its port.",
-    remediation="Start its workload, or correct its selector.",
+    summary="A Service named in the inventory has no ready pod behind the configured port.",
+    remediation="Start the workload, or correct the Service's selector.",
     failing="Prometheus is scaled to zero.",
     harmless="One of two replicas is ready.",
 )
@@ -45,7 +45,7 @@ NO_SUCH_PORT = Rule(
 )
 REFUSED = Rule(
     "Refused",
-    summary="A server of metrics, logs or traces refuses a request, or does not answer it as its product does.",
+    summary="A metrics, log or trace server rejects a request or returns an unexpected response.",
     remediation="Compare the inventory with this server: its product, port, path, tenant and credential.",
     failing="Loki answers 401, since no tenant is named.",
     harmless="The server answers with an empty result.",
@@ -60,7 +60,7 @@ _LABEL = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
 
 
 class Failed(Exception):
-    """A server gave no usable answer."""
+    """A server gave no usable response."""
 
     def __init__(self, finding: Finding) -> None:
         super().__init__(finding)
@@ -68,7 +68,7 @@ class Failed(Exception):
 
 
 def findings(look: Callable[[], Iterable[Finding]]) -> tuple[Finding, ...]:
-    """Return what a look finds, each finding once; if a server fails, that is the last one."""
+    """Run a check and return its distinct findings. A server failure becomes the last finding."""
     found = list[Finding]()
     try:
         found.extend(look())
@@ -87,7 +87,7 @@ class Sample:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """One server. Each request takes at most 30 s, and raises `Failed` without a usable answer.
+    """One server. Each request takes at most 30 s, and raises `Failed` without a usable response.
 
     object: in findings. created: the Unix time of its installation, which a loss of its data does not change.
     claims: the PersistentVolumeClaims of its pod, in `namespace`. public_host: as in `Backend`.
@@ -103,7 +103,7 @@ class Server:
     public_host: str = ""
 
     def ask(self, path: str, body: object = None, /, **query: object) -> http.Response:
-        """Return the answer with any status: to a GET, or with a body to a POST of it as JSON."""
+        """Send a GET, or a JSON POST if there is a body, and return the response whatever its status."""
         url = f"{self.url}{path}{'?' if query else ''}{urlencode(query, doseq=True)}"
         method, data = ("GET", None) if body is None else ("POST", json.dumps(body).encode())
         headers = {"Accept": "application/json", "Content-Type": "application/json", **self.headers}
@@ -118,11 +118,11 @@ class Server:
         return reply
 
     def text(self, path: str, /, **query: object) -> str:
-        """Return the body of a successful answer."""
+        """Return the body of a successful response."""
         return self._successful(path, self.ask(path, **query)).text
 
     def json(self, path: str, /, **query: object) -> Any:
-        """Return the body of a successful answer, parsed."""
+        """Return the body of a successful response, parsed."""
         return self.parsed(path, self.ask(path, **query))
 
     def parsed(self, path: str, reply: http.Response) -> Any:
@@ -140,7 +140,7 @@ class Server:
         return found
 
     def unusable(self, path: str, reply: http.Response) -> Failed:
-        """Return the error for an answer that is not what the product gives."""
+        """Return the error for an unexpected response."""
         said = f"{path}: HTTP {reply.status}: {' '.join(reply.text[:300].split())}"
         rule = UNANSWERED if reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR else REFUSED
         return Failed(Finding.of(rule, self.object, said, remediation=REFUSED.remediation))
@@ -182,7 +182,7 @@ class Backend:
         ports = [one for one in parts(service, "spec", "ports") if one["port"] == self.port]
         if not ports:
             has = ", ".join(str(one["port"]) for one in parts(service, "spec", "ports"))
-            raise Failed(Finding.of(NO_SUCH_PORT, name, f"it has no port {self.port}, but {has}"))
+            raise Failed(Finding.of(NO_SUCH_PORT, name, f"the Service has no port {self.port}; it exposes {has}"))
         selector = ",".join(f"{key}={value}" for key, value in part(service, "spec", "selector").items())
         path = f"/api/v1/namespaces/{namespace}/pods"
         pods = self.api.list(f"the pods of {name}", path, labelSelector=selector) if selector else []
@@ -201,7 +201,7 @@ class Backend:
             if is_ready(pod) and (port := _port(pod, ports[0].get("targetPort") or self.port))
         )
         if not servers:
-            said = f"of {len(pods)} pods that it selects, none is ready with its port {self.port}"
+            said = f"none of the {len(pods)} selected pods is ready on port {self.port}"
             raise Failed(Finding.of(NO_READY_POD, name, said))
         return servers
 
