@@ -35,7 +35,7 @@ ETCD_NEARLY_FULL = Rule(
 _RESERVED = 3
 """Addresses of a node's range that no pod gets: the network, the gateway and the broadcast address."""
 _NODE_PORTS = 32767 - 30000 + 1
-_LARGEST = 2**20
+_MAX_CONFIG_MAP_BYTES = 2**20
 SIZE_FIELD = "bytesInData"
 """Where a snapshot keeps the `notable_size` of a ConfigMap, whose values it drops."""
 _ETCD_QUOTA = 2 * 2**30
@@ -57,31 +57,33 @@ Ranges = Mapping[str, Sequence[str]]
 """Pod CIDRs by node, from `probes.network.pod_ranges`. If omitted, each Node's podCIDR is used."""
 
 
-def _of_each(objects: Objects, ranges: Ranges | None) -> Ranges:
+def _resolve_pod_cidrs(objects: Objects, ranges: Ranges | None) -> Ranges:
     if ranges is not None:
         return ranges
     return {
-        name_of(node): [own] for node in objects.all("Node") if (own := part(node, "spec").get("podCIDR"))
+        name_of(node): [cidr] for node in objects.all("Node") if (cidr := part(node, "spec").get("podCIDR"))
     }
 
 
 def of_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Level]:
     """Yield each node's pod count and pod CIDR usage."""
-    ranges = _of_each(objects, ranges)
+    ranges = _resolve_pod_cidrs(objects, ranges)
     pods = Counter(pod["spec"]["nodeName"] for pod in running_pods(objects))
     addressed = Counter(
         pod["spec"]["nodeName"] for pod in running_pods(objects) if not pod["spec"].get("hostNetwork")
     )
     for node in objects.all("Node"):
-        most, name = quantity(part(node, "status", "allocatable").get("pods")), name_of(node)
-        yield Level(ref_of(node), "pods", pods[name], most, TOO_MANY_PODS, "Raise maxPods, or add a node.")
-        if written := ", ".join(ranges.get(name, ())):
+        max_pods, name = quantity(part(node, "status", "allocatable").get("pods")), name_of(node)
+        yield Level(
+            ref_of(node), "pods", pods[name], max_pods, TOO_MANY_PODS, "Raise maxPods, or add a node."
+        )
+        if cidrs := ", ".join(ranges.get(name, ())):
             size, advice = (
-                sum(ip_network(each).num_addresses - _RESERVED for each in ranges[name]),
+                sum(ip_network(cidr).num_addresses - _RESERVED for cidr in ranges[name]),
                 "Give nodes larger ranges, or add a node.",
             )
             yield Level(
-                ref_of(node), f"addresses of {written}", addressed[name], size, POD_RANGE_NEARLY_FULL, advice
+                ref_of(node), f"addresses of {cidrs}", addressed[name], size, POD_RANGE_NEARLY_FULL, advice
             )
 
 
@@ -89,20 +91,22 @@ def of_networks(
     objects: Objects, pods: IPv4Network | None, services: IPv4Network | None, ranges: Ranges | None = None
 ) -> Iterator[Level]:
     """Yield the ranges of the pod network, the addresses of the Service network, and the node ports."""
-    given = [ip_network(each) for own in _of_each(objects, ranges).values() for each in own]
-    if pods is not None and (inside := [each.num_addresses for each in given if each[0] in pods]):
-        used, most = len(inside), pods.num_addresses // max(inside)
+    node_cidrs = [
+        ip_network(cidr) for cidrs in _resolve_pod_cidrs(objects, ranges).values() for cidr in cidrs
+    ]
+    if pods is not None and (inside := [cidr.num_addresses for cidr in node_cidrs if cidr[0] in pods]):
+        used, limit = len(inside), pods.num_addresses // max(inside)
         yield Level(
             Ref("Network", "", str(pods)),
             "ranges for nodes",
             used,
-            most,
+            limit,
             POD_RANGE_NEARLY_FULL,
             "Widen the network.",
         )
-    every = [part(each, "spec") for each in objects.all("Service")]
+    specs = [part(service, "spec") for service in objects.all("Service")]
     if services is not None:
-        used, advice = sum(each.get("clusterIP", "None") != "None" for each in every), "Add a ServiceCIDR."
+        used, advice = sum(spec.get("clusterIP", "None") != "None" for spec in specs), "Add a ServiceCIDR."
         yield Level(
             Ref("Network", "", str(services)),
             "addresses",
@@ -111,56 +115,68 @@ def of_networks(
             POOL_NEARLY_FULL,
             advice,
         )
-    ports = {port.get("nodePort") for each in every for port in parts(each, "ports")} - {None}
+    ports = {port.get("nodePort") for spec in specs for port in parts(spec, "ports")} - {None}
     advice = "Widen --service-node-port-range."
     yield Level(Ref("Network", "", "nodes"), "node ports", len(ports), _NODE_PORTS, POOL_NEARLY_FULL, advice)
 
 
 def of_pools(objects: Objects) -> Iterator[Level]:
     """Yield MetalLB's pools that assign addresses by themselves; one with a single address is meant to be full."""
-    given = (
-        one for each in objects.all("Service") for one in parts(each, "status", "loadBalancer", "ingress")
+    ingresses = (
+        ingress
+        for service in objects.all("Service")
+        for ingress in parts(service, "status", "loadBalancer", "ingress")
     )
-    taken = {ip_address(each["ip"]) for each in given if each.get("ip")}
-    for item in objects.all("IPAddressPool"):
-        spec = part(item, "spec")
+    taken = {ip_address(ingress["ip"]) for ingress in ingresses if ingress.get("ip")}
+    for pool in objects.all("IPAddressPool"):
+        spec = part(pool, "spec")
         try:
-            ends = AddressPool(name_of(item), tuple(spec.get("addresses") or ())).ranges
+            ends = AddressPool(name_of(pool), tuple(spec.get("addresses") or ())).ranges
         except ValueError:
             continue  # MetalLB assigns nothing from it
         numbers = [(first.version, range(int(first), int(last) + 1)) for first, last in ends]
-        size = sum(each.stop - each.start for _, each in numbers)
+        size = sum(block.stop - block.start for _, block in numbers)
         if spec.get("autoAssign", True) and size > 1:
             used = sum(
-                one.version == version and int(one) in each for one in taken for version, each in numbers
+                address.version == version and int(address) in block
+                for address in taken
+                for version, block in numbers
             )
-            yield Level(ref_of(item), "addresses", used, size, POOL_NEARLY_FULL, "Add addresses to the pool.")
+            yield Level(ref_of(pool), "addresses", used, size, POOL_NEARLY_FULL, "Add addresses to the pool.")
 
 
 def notable_size(config_map: JsonObject) -> int:
     """Return the bytes of a ConfigMap's values; 0 up to a quarter of the size that the API accepts."""
     size = sum(len(str(value).encode(errors="replace")) for value in part(config_map, "data").values())
     size += sum(len(str(encoded).rstrip("=")) * 3 // 4 for encoded in part(config_map, "binaryData").values())
-    return size if size > _LARGEST // 4 else 0
+    return size if size > _MAX_CONFIG_MAP_BYTES // 4 else 0
 
 
 def of_config_maps(objects: Objects) -> Iterator[Level]:
     """Yield the ConfigMaps that have more than a quarter of the size that the API accepts."""
     for item in objects.all("ConfigMap"):
         if size := item.get(SIZE_FIELD) or notable_size(item):
-            yield Level(ref_of(item), "size", size, _LARGEST, OBJECT_NEARLY_TOO_LARGE, "Split the ConfigMap.", BYTES)
+            yield Level(
+                ref_of(item),
+                "size",
+                size,
+                _MAX_CONFIG_MAP_BYTES,
+                OBJECT_NEARLY_TOO_LARGE,
+                "Split the ConfigMap.",
+                BYTES,
+            )
 
 
 def of_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) -> Iterator[Level]:
     """Yield the database size of each etcd member. Raises CannotObserve if a member has no status."""
-    for node, one in states.items():
-        if isinstance(one, NetworkFailure) or not one.database_bytes:
-            raise CannotObserve(f"the size of etcd on {node}", vantage, str(one))
-        quota = one.quota_bytes or _ETCD_QUOTA
+    for node, status in states.items():
+        if isinstance(status, NetworkFailure) or not status.database_bytes:
+            raise CannotObserve(f"the size of etcd on {node}", vantage, str(status))
+        quota = status.quota_bytes or _ETCD_QUOTA
         yield Level(
             Ref("etcd", "", f"member {node}"),
             "database",
-            one.database_bytes,
+            status.database_bytes,
             quota,
             ETCD_NEARLY_FULL,
             ETCD_NEARLY_FULL.remediation,

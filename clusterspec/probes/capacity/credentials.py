@@ -35,7 +35,7 @@ _PEM = re.compile(rb"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIF
 _CLIENT = re.compile(rb"""client-certificate-data"?:\s*"?([A-Za-z0-9+/=]+)""")
 _JWT = re.compile(rb"\beyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]+")
 _TOKEN = re.compile(rb"(?<![\w.])(hv[sb]\.[\w-]{24,}|s\.[A-Za-z0-9]{24})(?![\w.-])")
-_FOLDERS = 8
+_MAX_DEPTH = 8
 KINDS = ("Certificate", "Secret", "ConfigMap")
 """The kinds that `in_objects` reads."""
 
@@ -47,43 +47,50 @@ def in_objects(objects: Objects, window: timedelta, rotated: Collection[str] = (
     controller-owned credentials with a lifetime shorter than `window`. Objects in `rotated` count as
     controller-owned.
     """
-    renewed = {(namespace_of(each), each["spec"]["secretName"]) for each in objects.all("Certificate")}
+    renewed = {
+        (namespace_of(certificate), certificate["spec"]["secretName"])
+        for certificate in objects.all("Certificate")
+    }
     now = datetime.now(UTC)
     for item in (*objects.all("Secret"), *objects.all("ConfigMap")):
         if item["kind"] == "Secret" and (namespace_of(item), name_of(item)) in renewed:
             continue
         owned = bool(parts(item, "metadata", "ownerReferences")) or ref_of(item) in rotated
         for key, value in values_of(item).items():
-            for what, begins, ends in _lifetimes(value):
+            for description, begins, ends in _lifetimes(value):
                 if not (owned and ends - begins < window and ends > now):
-                    yield Expiry(ref_of(item), f"{what} in its key {key}", ends)
+                    yield Expiry(ref_of(item), f"{description} in its key {key}", ends)
 
 
 def _lifetimes(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
-    yield from _of_certificates(value)
+    yield from _parse_certificate_lifetime(value)
     for encoded in _CLIENT.findall(value):
         with suppress(ValueError):
-            yield from _of_certificates(b64decode(encoded))
+            yield from _parse_certificate_lifetime(b64decode(encoded))
     for payload in _JWT.findall(value):
         with suppress(KeyError, OverflowError, TypeError, ValueError):
             claims = parsed(urlsafe_b64decode(payload + b"==")) or {}
-            times = (datetime.fromtimestamp(each, UTC) for each in (claims.get("iat", 0), claims["exp"]))
+            times = (
+                datetime.fromtimestamp(timestamp, UTC) for timestamp in (claims.get("iat", 0), claims["exp"])
+            )
             yield "the JWT", next(times), next(times)
 
 
-def _of_certificates(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
+def _parse_certificate_lifetime(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
     """Yield the validity period: the earliest expiry of a chain, or the latest expiry of a CA bundle."""
-    found: list[x509.Certificate] = []
+    certificates: list[x509.Certificate] = []
     for pem in _PEM.findall(value):
         with suppress(ValueError):
-            found.append(x509.load_pem_x509_certificate(pem))
-    if found:
-        one = (max if _is_authority(found[0]) else min)(found, key=lambda each: each.not_valid_after_utc)
-        what = f"the certificate {one.subject.rfc4514_string()}".rstrip()
-        yield what, one.not_valid_before_utc, one.not_valid_after_utc
+            certificates.append(x509.load_pem_x509_certificate(pem))
+    if certificates:
+        decisive = (max if _is_ca(certificates[0]) else min)(
+            certificates, key=lambda certificate: certificate.not_valid_after_utc
+        )
+        description = f"the certificate {decisive.subject.rfc4514_string()}".rstrip()
+        yield description, decisive.not_valid_before_utc, decisive.not_valid_after_utc
 
 
-def _is_authority(certificate: x509.Certificate) -> bool:
+def _is_ca(certificate: x509.Certificate) -> bool:
     try:
         return certificate.extensions.get_extension_for_class(x509.BasicConstraints).value.ca
     except (x509.ExtensionNotFound, ValueError):
@@ -96,59 +103,59 @@ def vault_tokens(api: Api, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
     The lookup uses the administrator's token, so it consumes none of a token's uses. Raises CannotObserve.
     """
     objects = snapshots.take(api, "Secret")
-    ends, dead = list[Expiry](), list[Finding]()
+    ends, invalid = list[Expiry](), list[Finding]()
     for item in objects.all("Secret"):
         for key, value in values_of(item).items():
             for token in set(_TOKEN.findall(value)):
                 reply = vault.send("POST", "auth/token/lookup", {"token": token.decode()})
-                answer = parsed(reply.content) or {}
+                body = parsed(reply.content) or {}
                 if reply.status_code == HTTPStatus.OK:
-                    ends += _of_token(ref_of(item), key, part(answer, "data"))
-                elif re.search(r"(bad|invalid) token", str(answer.get("errors"))) and vault.get(
+                    ends += _get_token_expiry(ref_of(item), key, part(body, "data"))
+                elif re.search(r"(bad|invalid) token", str(body.get("errors"))) and vault.get(
                     "auth/token/lookup-self"
                 ):
                     message = f"Vault does not know the token in its key {key}: it has expired or was revoked"
-                    dead.append(Finding.of(TOKEN_INVALID, ref_of(item), message))
+                    invalid.append(Finding.of(TOKEN_INVALID, ref_of(item), message))
                 else:
                     raise vault.unseen("auth/token/lookup", f"HTTP {reply.status_code}")
-    return ends, dead
+    return ends, invalid
 
 
-def _of_token(secret: Ref, key: str, about: JsonObject) -> Iterator[Expiry]:
-    if about.get("expire_time"):
-        ends = datetime.fromisoformat(about["expire_time"]).astimezone(UTC)
+def _get_token_expiry(secret: Ref, key: str, details: JsonObject) -> Iterator[Expiry]:
+    if details.get("expire_time"):
+        ends = datetime.fromisoformat(details["expire_time"]).astimezone(UTC)
         # A periodic token counts as being renewed while more than a quarter of its period remains.
-        period = about.get("period") or 0
+        period = details.get("period") or 0
         if not (
             period
-            and about.get("last_renewal_time")
-            and not about.get("explicit_max_ttl")
-            and about["ttl"] > period / 4
+            and details.get("last_renewal_time")
+            and not details.get("explicit_max_ttl")
+            and details["ttl"] > period / 4
         ):
             yield Expiry(secret, f"the token of Vault in its key {key}", ends)
 
 
 def in_vault(vault: Reader) -> Iterator[Expiry]:
     """Yield the expiry dates of default PKI issuers and of values subject to `delete_version_after`."""
-    for mount, about in vault.mounts("sys/mounts").items():
-        if about["type"] == "pki" and vault.names(f"{mount}/issuers"):
-            for what, _, ends in _of_certificates(
+    for mount, details in vault.mounts("sys/mounts").items():
+        if details["type"] == "pki" and vault.names(f"{mount}/issuers"):
+            for description, _, ends in _parse_certificate_lifetime(
                 str(vault.get(f"{mount}/cert/ca").get("certificate")).encode()
             ):
-                yield Expiry(Ref("Vault", "", f"engine {mount}"), what, ends)
-        elif about["type"] == "kv" and part(about, "options").get("version") == "2":
-            yield from _deletions(vault, mount, "")
+                yield Expiry(Ref("Vault", "", f"engine {mount}"), description, ends)
+        elif details["type"] == "kv" and part(details, "options").get("version") == "2":
+            yield from _list_scheduled_deletions(vault, mount, "")
 
 
-def _deletions(vault: Reader, mount: str, folder: str) -> Iterator[Expiry]:
+def _list_scheduled_deletions(vault: Reader, mount: str, folder: str) -> Iterator[Expiry]:
     for name in vault.names(f"{mount}/metadata/{folder}"):
         path = folder + name
         if name.endswith("/"):
-            if path != "clusterspec/" and path.count("/") <= _FOLDERS:
-                yield from _deletions(vault, mount, path)
+            if path != "clusterspec/" and path.count("/") <= _MAX_DEPTH:
+                yield from _list_scheduled_deletions(vault, mount, path)
             continue
-        about = vault.get(f"{mount}/metadata/{path}")
-        when = part(about, "versions", str(about.get("current_version"))).get("deletion_time")
+        details = vault.get(f"{mount}/metadata/{path}")
+        when = part(details, "versions", str(details.get("current_version"))).get("deletion_time")
         # A time in the past may be a deletion by hand.
         if when and (ends := datetime.fromisoformat(when).astimezone(UTC)) > datetime.now(UTC):
             yield Expiry(Ref("Vault", "", f"secret {mount}/{path}"), "its value (delete_version_after)", ends)

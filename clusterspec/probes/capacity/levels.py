@@ -32,11 +32,11 @@ EXPIRES_SOON = Rule(
 Series = list[tuple[float, float]]
 """Pairs of Unix time and use, oldest first."""
 DAY = 86400.0
-_KEPT, _APART = 30 * DAY, DAY / 4
+_RETENTION, _MIN_INTERVAL = 30 * DAY, DAY / 4
 """The retention period of samples and the minimum interval between them, in seconds."""
 _SAMPLES, _SPAN = 3, 1.5 * DAY
 """The minimum sample count and time span for a trend: three nightly runs."""
-_CLEARED = 0.9
+_CLEANUP_RATIO = 0.9
 """A sample below this fraction of the previous one indicates a cleanup and starts a new trend."""
 BYTES = "bytes"
 
@@ -87,13 +87,16 @@ class Level:
 
 def extended(history: Mapping[str, Series], levels: Iterable[Level], now: float) -> dict[str, Series]:
     """Return the history with these levels, and without old samples."""
-    found = {name: [each for each in series if 0 < now - each[0] < _KEPT] for name, series in history.items()}
+    updated = {
+        name: [sample for sample in series if 0 < now - sample[0] < _RETENTION]
+        for name, series in history.items()
+    }
     for level in levels:
-        series = found.setdefault(level.name, [])
-        if len(series) > 1 and now - series[-2][0] < 2 * _APART:
+        series = updated.setdefault(level.name, [])
+        if len(series) > 1 and now - series[-2][0] < 2 * _MIN_INTERVAL:
             series.pop()
         series.append((now, level.used))
-    return {name: series for name, series in found.items() if series}
+    return {name: series for name, series in updated.items() if series}
 
 
 def growth(series: Series) -> float:
@@ -102,12 +105,14 @@ def growth(series: Series) -> float:
     It is the median of the slopes between all samples (Theil and Sen). A single step is no trend, nor is a growth
     that has stopped.
     """
-    starts = (index for index in range(1, len(series)) if series[index][1] < _CLEARED * series[index - 1][1])
+    starts = (
+        index for index in range(1, len(series)) if series[index][1] < _CLEANUP_RATIO * series[index - 1][1]
+    )
     recent = series[max(starts, default=0) :]
     if len(recent) < _SAMPLES or recent[-1][0] - recent[0][0] < _SPAN:
         return 0.0
-    slopes = [(later[1] - one[1]) / (later[0] - one[0]) for one, later in combinations(recent, 2)]
-    rises = [later[1] > one[1] for one, later in pairwise(recent)]
+    slopes = [(later[1] - earlier[1]) / (later[0] - earlier[0]) for earlier, later in combinations(recent, 2)]
+    rises = [later[1] > earlier[1] for earlier, later in pairwise(recent)]
     return max(statistics.median(slopes), 0.0) if sum(rises) > 1 and any(rises[-2:]) else 0.0
 
 
@@ -115,25 +120,25 @@ def running_out(
     levels: Iterable[Level], history: Mapping[str, Series], now: float, days: int
 ) -> list[Finding]:
     """Return the levels that are nearly full, or will be full within some days. history: with these levels."""
-    found: list[Finding] = []
-    for one in levels:
-        if one.limit <= 0:
+    findings: list[Finding] = []
+    for level in levels:
+        if level.limit <= 0:
             continue
-        series = history.get(one.name, [])
+        series = history.get(level.name, [])
         rate = growth(series)
-        left = max(one.limit - one.used, 0) / rate / DAY if rate else float("inf")
-        if not one.is_nearly_full and left > days:
+        days_left = max(level.limit - level.used, 0) / rate / DAY if rate else float("inf")
+        if not level.is_nearly_full and days_left > days:
             continue
-        message = one.state
-        if one.used < one.limit and left < 10 * 365:
-            day = datetime.fromtimestamp(now, UTC) + timedelta(days=left)
-            message += f", {one.amount(rate * DAY)} more each day: full on {day:%Y-%m-%d}"
+        message = level.state
+        if level.used < level.limit and days_left < 10 * 365:
+            day = datetime.fromtimestamp(now, UTC) + timedelta(days=days_left)
+            message += f", {level.amount(rate * DAY)} more each day: full on {day:%Y-%m-%d}"
         past = (
-            f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M}: {one.amount(used)}"
+            f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M}: {level.amount(used)}"
             for at, used in series[-7:]
         )
-        found.append(Finding.of(one.rule, one.object, message, *past, remediation=one.remediation))
-    return in_order(found)
+        findings.append(Finding.of(level.rule, level.object, message, *past, remediation=level.remediation))
+    return in_order(findings)
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,10 +157,10 @@ def ending(expiries: Iterable[Expiry], now: datetime, days: int) -> list[Finding
     """Return findings for credentials that have expired or expire within `days`."""
     return in_order(
         Finding.of(
-            EXPIRED if one.ends <= now else EXPIRES_SOON,
-            one.object,
-            f"{one.what} {'expired' if one.ends <= now else 'expires'} on {one.ends:%Y-%m-%d at %H:%M} UTC",
+            EXPIRED if expiry.ends <= now else EXPIRES_SOON,
+            expiry.object,
+            f"{expiry.what} {'expired' if expiry.ends <= now else 'expires'} on {expiry.ends:%Y-%m-%d at %H:%M} UTC",
         )
-        for one in expiries
-        if one.ends < now + timedelta(days=days)
+        for expiry in expiries
+        if expiry.ends < now + timedelta(days=days)
     )

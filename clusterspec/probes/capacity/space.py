@@ -79,41 +79,45 @@ def of_summary(api: Api, objects: Objects, node: str) -> list[Level]:
     proxy = f"/api/v1/nodes/{node}/proxy"
     summary = api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
     settings = part(api.get(f"the kubelet's settings of {node}", f"{proxy}/configz") or {}, "kubeletconfig")
-    found = list(_of_node(Ref("Node", "", node), part(summary, "node"), part(settings, "evictionHard")))
+    levels = list(_measure_node(Ref("Node", "", node), part(summary, "node"), part(settings, "evictionHard")))
     workloads = templates(objects)
     for stats in parts(summary, "pods"):
         if pod := objects.get(Ref("Pod", stats["podRef"]["namespace"], stats["podRef"]["name"])):
-            owner = next((one.workload for one in workloads if one.owns(pod)), ref_of(pod))
-            found += _of_pod(owner, pod, stats)
-    return found
+            owner = next((template.workload for template in workloads if template.owns(pod)), ref_of(pod))
+            levels += _measure_pod(owner, pod, stats)
+    return levels
 
 
-def _of_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> Iterator[Level]:
+def _measure_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> Iterator[Level]:
     disks = {"nodefs": part(stats, "fs"), "imagefs": part(stats, "runtime", "imageFs")}
     if disks["imagefs"].get("capacityBytes") == disks["nodefs"].get("capacityBytes"):
         del disks["imagefs"]
     for name, disk in disks.items():
         if size := disk.get("capacityBytes"):
-            written = eviction.get(f"{name}.available", _EVICTION[name])
-            reserve = size * float(written[:-1]) / 100 if written.endswith("%") else quantity(written)
+            threshold = eviction.get(f"{name}.available", _EVICTION[name])
+            reserve = size * float(threshold[:-1]) / 100 if threshold.endswith("%") else quantity(threshold)
             # Of a disk with images, "used" counts only those.
             used = disk.get("usedBytes", 0) if name == "nodefs" else size - disk.get("availableBytes", 0)
             usable, what = max(used + disk.get("availableBytes", 0) - reserve, 1), f"{name} until eviction"
             yield Level(node, what, used, usable, DISK_NEARLY_FULL, _ENLARGE, BYTES, _BEFORE_EVICTION)
-            yield from _inodes(node, f"inodes of {name}", disk)
-    if most := part(stats, "rlimit").get("maxpid"):
+            yield from _measure_inodes(node, f"inodes of {name}", disk)
+    if max_pids := part(stats, "rlimit").get("maxpid"):
         advice = TOO_MANY_PROCESSES.remediation
-        yield Level(node, "processes", stats["rlimit"].get("curproc", 0), most, TOO_MANY_PROCESSES, advice)
+        yield Level(
+            node, "processes", stats["rlimit"].get("curproc", 0), max_pids, TOO_MANY_PROCESSES, advice
+        )
 
 
-def _inodes(owner: Ref, what: str, stats: JsonObject) -> Iterator[Level]:
-    if every := stats.get("inodes"):
-        used = every - stats.get("inodesFree", every)
-        yield Level(owner, what, used, every, INODES_NEARLY_USED_UP, INODES_NEARLY_USED_UP.remediation)
+def _measure_inodes(owner: Ref, what: str, stats: JsonObject) -> Iterator[Level]:
+    if total := stats.get("inodes"):
+        used = total - stats.get("inodesFree", total)
+        yield Level(owner, what, used, total, INODES_NEARLY_USED_UP, INODES_NEARLY_USED_UP.remediation)
 
 
-def _of_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
-    bounds = {each["name"]: part(each, "emptyDir").get("sizeLimit") for each in parts(pod, "spec", "volumes")}
+def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
+    bounds = {
+        volume["name"]: part(volume, "emptyDir").get("sizeLimit") for volume in parts(pod, "spec", "volumes")
+    }
     for volume in parts(stats, "volume"):
         used = volume.get("usedBytes", 0)
         if claim := part(volume, "pvcRef"):
@@ -122,7 +126,7 @@ def _of_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
                 used + volume.get("availableBytes", 0),
             )
             yield Level(name, "space", used, size, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
-            yield from _inodes(name, "inodes", volume)
+            yield from _measure_inodes(name, "inodes", volume)
         elif bound := bounds.get(volume["name"]):
             yield Level(
                 owner,
@@ -133,53 +137,71 @@ def _of_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
                 _ENLARGE,
                 BYTES,
             )
-    limits = {each["name"]: part(each, "resources", "limits") for each in parts(pod, "spec", "containers")}
-    for one in parts(stats, "containers"):
-        name, limit, advice = one["name"], limits.get(one["name"], {}), MEMORY_NEAR_LIMIT.remediation
+    limits = {
+        container["name"]: part(container, "resources", "limits")
+        for container in parts(pod, "spec", "containers")
+    }
+    for container in parts(stats, "containers"):
+        name, limit, advice = (
+            container["name"],
+            limits.get(container["name"], {}),
+            MEMORY_NEAR_LIMIT.remediation,
+        )
         if "memory" in limit:
             # The page cache is left out: the kernel takes it back.
-            used, most = part(one, "memory").get("rssBytes", 0), quantity(limit["memory"])
+            used, limit_bytes = part(container, "memory").get("rssBytes", 0), quantity(limit["memory"])
             yield Level(
-                owner, f"memory of {name}", used, most, MEMORY_NEAR_LIMIT, advice, BYTES, _BEFORE_EVICTION
+                owner,
+                f"memory of {name}",
+                used,
+                limit_bytes,
+                MEMORY_NEAR_LIMIT,
+                advice,
+                BYTES,
+                _BEFORE_EVICTION,
             )
         if "ephemeral-storage" in limit:
-            used = part(one, "rootfs").get("usedBytes", 0) + part(one, "logs").get("usedBytes", 0)
-            most = quantity(limit["ephemeral-storage"])
-            yield Level(owner, f"files and logs of {name}", used, most, VOLUME_NEARLY_FULL, advice, BYTES)
+            used = part(container, "rootfs").get("usedBytes", 0) + part(container, "logs").get("usedBytes", 0)
+            limit_bytes = quantity(limit["ephemeral-storage"])
+            yield Level(
+                owner, f"files and logs of {name}", used, limit_bytes, VOLUME_NEARLY_FULL, advice, BYTES
+            )
 
 
 def folders(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
     """Return the specs of the hostPath volumes in use, by node and PVC."""
-    found: dict[str, dict[Ref, JsonObject]] = {}
+    volumes_by_node: dict[str, dict[Ref, JsonObject]] = {}
     for pod in objects.all("Pod"):
         for name in claims_of(pod["spec"]):
             claim = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), name))
             volume = objects.get(Ref("PersistentVolume", "", part(claim, "spec").get("volumeName", "")))
             if part(volume, "spec", "hostPath") and (node := pod["spec"].get("nodeName")):
-                found.setdefault(node, {})[ref_of(claim)] = volume["spec"]
-    return found
+                volumes_by_node.setdefault(node, {})[ref_of(claim)] = volume["spec"]
+    return volumes_by_node
 
 
 def of_folders(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list[Level]:
     """Measure the `folders` of one node, each in 20 seconds at most. Raises CannotObserve."""
-    paths = [each["hostPath"]["path"] for each in volumes.values()]
-    done = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))
-    lines = done.stdout.splitlines()
-    if done.returncode or len(lines) != len(paths) or not all(map(_MEASURED.fullmatch, lines)):
-        raise CannotObserve("the volumes", node.name, done.stderr.strip() or "some volumes were not measured")
-    found: list[Level] = []
+    paths = [volume["hostPath"]["path"] for volume in volumes.values()]
+    process = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))
+    lines = process.stdout.splitlines()
+    if process.returncode or len(lines) != len(paths) or not all(map(_MEASURED.fullmatch, lines)):
+        raise CannotObserve(
+            "the volumes", node.name, process.stderr.strip() or "some volumes were not measured"
+        )
+    levels: list[Level] = []
     for (claim, volume), line in zip(volumes.items(), lines, strict=True):
         if line in {"absent", ""}:
             continue
         block, blocks, free, available, inodes, free_inodes, *kibibytes = map(int, line.split())
         used = (blocks - free) * block
-        found.append(
+        levels.append(
             Level(claim, "space", used, used + available * block, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
         )
-        found += _inodes(claim, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
+        levels += _measure_inodes(claim, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
         claimed = quantity(part(volume, "capacity").get("storage"))
-        found += (
-            Level(claim, "content", each * 1024, claimed, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
-            for each in kibibytes
+        levels += (
+            Level(claim, "content", size_kib * 1024, claimed, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
+            for size_kib in kibibytes
         )
-    return found
+    return levels

@@ -44,17 +44,22 @@ class Message:
 
 def applied(api: Api, namespace: str) -> dict[str, Applied]:
     """Return the ConfigMaps and pods of a namespace by name, without what Kubernetes itself puts there."""
-    place = f"/api/v1/namespaces/{namespace}"
+    path = f"/api/v1/namespaces/{namespace}"
     maps = [
-        Applied("ConfigMap", one["metadata"]["name"], str(part(one, "data").get("text", "")), _created(one))
-        for one in api.list(f"the ConfigMaps of {namespace}", f"{place}/configmaps")
-        if one["metadata"]["name"] != "kube-root-ca.crt"
+        Applied(
+            "ConfigMap",
+            config_map["metadata"]["name"],
+            str(part(config_map, "data").get("text", "")),
+            _get_creation_time(config_map),
+        )
+        for config_map in api.list(f"the ConfigMaps of {namespace}", f"{path}/configmaps")
+        if config_map["metadata"]["name"] != "kube-root-ca.crt"
     ]
     pods = [
-        Applied("Pod", one["metadata"]["name"], since=_ready(parts(one, "status", "conditions")))
-        for one in api.list(f"the pods of {namespace}", f"{place}/pods")
+        Applied("Pod", pod["metadata"]["name"], since=_get_ready_time(parts(pod, "status", "conditions")))
+        for pod in api.list(f"the pods of {namespace}", f"{path}/pods")
     ]
-    return {one.name: one for one in (*maps, *pods)}
+    return {resource.name: resource for resource in (*maps, *pods)}
 
 
 def messages(api: Api, namespace: str, pod: str) -> tuple[Message, ...]:
@@ -62,29 +67,29 @@ def messages(api: Api, namespace: str, pod: str) -> tuple[Message, ...]:
     path = f"/api/v1/namespaces/{namespace}/pods/{pod}:{PORT}/proxy/received"
     reply = api.request("GET", path, what="the messages of Flux")
     if isinstance(reply, NetworkFailure) or reply.status != _OK:
-        why = str(reply) if isinstance(reply, NetworkFailure) else f"HTTP {reply.status}"
-        raise CannotObserve("the messages of Flux", api.vantage.name, why)
+        reason = str(reply) if isinstance(reply, NetworkFailure) else f"HTTP {reply.status}"
+        raise CannotObserve("the messages of Flux", api.vantage.name, reason)
     try:
-        return tuple(_message(json.loads(line)) for line in reply.data.splitlines() if line)
+        return tuple(_parse_message(json.loads(line)) for line in reply.data.splitlines() if line)
     except (ValueError, KeyError, TypeError) as error:
-        why = f"not a Flux notification: {reply.data[:100]!r}"
-        raise CannotObserve("the messages of Flux", api.vantage.name, why) from error
+        reason = f"not a Flux notification: {reply.data[:100]!r}"
+        raise CannotObserve("the messages of Flux", api.vantage.name, reason) from error
 
 
-def _message(event: dict[str, str | dict[str, str]]) -> Message:
-    about = event["involvedObject"]
-    if not isinstance(about, dict):
+def _parse_message(event: dict[str, str | dict[str, str]]) -> Message:
+    involved = event["involvedObject"]
+    if not isinstance(involved, dict):
         raise TypeError("involvedObject is not an object")
-    place = f"{about['kind']} {about['namespace']}/{about['name']}"
+    place = f"{involved['kind']} {involved['namespace']}/{involved['name']}"
     return Message(place, str(event["severity"]), str(event["reason"]), str(event.get("message", "")))
 
 
-def _created(item: dict[str, dict[str, str]]) -> datetime:
+def _get_creation_time(item: dict[str, dict[str, str]]) -> datetime:
     return datetime.fromisoformat(item["metadata"]["creationTimestamp"])
 
 
-def _ready(conditions: list[dict[str, str]]) -> datetime | None:
-    for each in conditions:
-        if (each["type"], each["status"]) == ("Ready", "True"):
-            return datetime.fromisoformat(each["lastTransitionTime"])
+def _get_ready_time(conditions: list[dict[str, str]]) -> datetime | None:
+    for condition in conditions:
+        if (condition["type"], condition["status"]) == ("Ready", "True"):
+            return datetime.fromisoformat(condition["lastTransitionTime"])
     return None

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 SOURCES = ("gitrepositories", "ocirepositories", "helmrepositories", "helmcharts", "buckets")
 _ARTIFACT = re.compile(r"http://([^./:]+)\.([^./:]+)\.svc[^/:]*(:\d+)?(/.+)")
 _OK = range(200, 300)
-_NO_WAY = range(502, 505)
+_GATEWAY_ERRORS = range(502, 505)
 _SUCCEEDED = frozenset({"deployed", "superseded"})
 
 
@@ -132,14 +132,17 @@ class HelmRelease(Reconciled):
 
         since: earlier upgrades do not count, as only a further one would remove them from the history.
         """
-        if since and not any(one.deployed > since for one in self.upgrades):
+        if since and not any(upgrade.deployed > since for upgrade in self.upgrades):
             return False
-        before = [one for one in self.upgrades[1:2] if one.status in _SUCCEEDED]
-        return self.repeated or any(one.number > 1 and one.deployed > commit for one in before)
+        before = [upgrade for upgrade in self.upgrades[1:2] if upgrade.status in _SUCCEEDED]
+        return self.repeated or any(upgrade.number > 1 and upgrade.deployed > commit for upgrade in before)
 
     def __str__(self) -> str:
         return f"{Reconciled.__str__(self)}; " + (
-            ", ".join(f"revision {one.number} {one.status} at {one.deployed:%F %T}" for one in self.upgrades)
+            ", ".join(
+                f"revision {upgrade.number} {upgrade.status} at {upgrade.deployed:%F %T}"
+                for upgrade in self.upgrades
+            )
             or "never installed"
         )
 
@@ -171,17 +174,21 @@ class Download:
 
 def sources(api: Api, selector: str = NOT_OURS) -> tuple[Source, ...]:
     """Return all sources, sorted. Raises CannotObserve, also if the cluster does not serve GitRepositories."""
-    return tuple(sorted(map(_source, _items(api, "source", SOURCES, selector)), key=str))
+    return tuple(sorted(map(_parse_source, _list_objects(api, "source", SOURCES, selector)), key=str))
 
 
 def kustomizations(api: Api, selector: str = NOT_OURS) -> tuple[Kustomization, ...]:
     """Return all Kustomizations, sorted. Raises CannotObserve, also if the cluster does not serve them."""
-    return tuple(sorted(map(_kustomization, _items(api, "kustomize", ["kustomizations"], selector)), key=str))
+    return tuple(
+        sorted(
+            map(_parse_kustomization, _list_objects(api, "kustomize", ["kustomizations"], selector)), key=str
+        )
+    )
 
 
 def helm_releases(api: Api) -> tuple[HelmRelease, ...]:
     """Return all HelmReleases, sorted. Raises CannotObserve, also if the cluster does not serve them."""
-    return tuple(sorted(map(_helm_release, _items(api, "helm", ("helmreleases",))), key=str))
+    return tuple(sorted(map(_parse_helm_release, _list_objects(api, "helm", ("helmreleases",))), key=str))
 
 
 def serves_alerts(api: Api) -> bool:
@@ -193,33 +200,39 @@ def serves_alerts(api: Api) -> bool:
 
 def alerts(api: Api) -> tuple[Alert, ...]:
     """Return all Alerts that are not suspended, sorted, by the events that notification-controller writes for them."""
-    items = [one for one in _items(api, "notification", ("alerts",)) if not flux.Resource(one).is_suspended]
-    spaces = {one["metadata"]["namespace"] for one in items}
+    items = [
+        alert
+        for alert in _list_objects(api, "notification", ("alerts",))
+        if not flux.Resource(alert).is_suspended
+    ]
+    namespaces = {alert["metadata"]["namespace"] for alert in items}
     failures = {
-        (space, event.subject): event.message
-        for space in spaces
-        for event in kubestate.events(api, space)
+        (namespace, event.subject): event.message
+        for namespace in namespaces
+        for event in kubestate.events(api, namespace)
         if event.reason == "NotificationDispatchFailed"
     }
-    names = sorted((one["metadata"]["namespace"], one["metadata"]["name"]) for one in items)
-    found = [(space, name, failures.get((space, f"Alert/{name}"))) for space, name in names]
-    return tuple(Alert(space, name, why is not None, why or "") for space, name, why in found)
+    names = sorted((alert["metadata"]["namespace"], alert["metadata"]["name"]) for alert in items)
+    outcomes = [(namespace, name, failures.get((namespace, f"Alert/{name}"))) for namespace, name in names]
+    return tuple(
+        Alert(namespace, name, failure is not None, failure or "") for namespace, name, failure in outcomes
+    )
 
 
 def download(api: Api, source: Source) -> Download:
     """Request the first byte of a source's artifact, through the API server's proxy. Raises CannotObserve."""
-    found = _ARTIFACT.fullmatch(source.artifact)
-    if found is None:
+    match = _ARTIFACT.fullmatch(source.artifact)
+    if match is None:
         return Download(source.key, "it has no artifact inside the cluster")
-    service, namespace, port, path = found.groups()
+    service, namespace, port, path = match.groups()
     proxy = f"/api/v1/namespaces/{namespace}/services/{service}{port or ':80'}/proxy{path}"
     reply = api.request("GET", proxy, what=f"the artifact of {source.key}", extra={"Range": "bytes=0-0"})
     if isinstance(reply, TimedOut):
         return Download(source.key, str(reply), blocked=True)
     if isinstance(reply, NetworkFailure) or reply.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
-        why = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)
-        raise CannotObserve(f"the artifact of {source.key}", api.vantage.name, why)
-    if reply.status in _NO_WAY and b"no endpoints available" not in reply.data:
+        reason = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)
+        raise CannotObserve(f"the artifact of {source.key}", api.vantage.name, reason)
+    if reply.status in _GATEWAY_ERRORS and b"no endpoints available" not in reply.data:
         return Download(source.key, refusal(reply), blocked=True)
     # A proxy's page has more bytes than were asked for.
     return Download(source.key, "" if reply.status in _OK and len(reply.data) == 1 else refusal(reply))
@@ -228,39 +241,47 @@ def download(api: Api, source: Source) -> Download:
 def repository(api: Api, namespace: str, name: str) -> Source | None:
     """Return a GitRepository; None if it does not exist. Raises as ``sources``."""
     wanted = ("GitRepository", namespace, name)
-    return next((one for one in sources(api) if (one.kind, one.namespace, one.name) == wanted), None)
+    return next(
+        (source for source in sources(api) if (source.kind, source.namespace, source.name) == wanted), None
+    )
 
 
 def version(api: Api, group: str, plural: str) -> str:
     """Return the preferred "GROUP/VERSION" of a kind. group: "source". Raises CannotObserve if it is not served."""
-    return _versions(api, group, (plural,))[plural]
+    return _discover_versions(api, group, (plural,))[plural]
 
 
-def _versions(api: Api, group: str, plurals: Sequence[str]) -> dict[str, str]:
+def _discover_versions(api: Api, group: str, plurals: Sequence[str]) -> dict[str, str]:
     """Return the preferred "GROUP/VERSION" of several kinds in a group, querying each version once."""
-    whole, found = f"{group}.{GROUP}", dict[str, str]()
-    for path in objects.versions(api).get(whole, ()):
-        if found.keys() >= set(plurals):
+    api_group, versions = f"{group}.{GROUP}", dict[str, str]()
+    for path in objects.versions(api).get(api_group, ()):
+        if versions.keys() >= set(plurals):
             break
         served = {
             kind["name"] for kind in parts(api.get(f"the {plurals[0]} of Flux", path) or {}, "resources")
         }
-        found = {**{each: path.removeprefix("/apis/") for each in plurals if each in served}, **found}
-    if missing := [each for each in plurals if each not in found]:
-        why = f"the cluster does not serve them ({whole})"
-        raise CannotObserve(f"the {missing[0]} of Flux", api.vantage.name, why)
-    return found
+        versions = {
+            **{plural: path.removeprefix("/apis/") for plural in plurals if plural in served},
+            **versions,
+        }
+    if missing := [plural for plural in plurals if plural not in versions]:
+        reason = f"the cluster does not serve them ({api_group})"
+        raise CannotObserve(f"the {missing[0]} of Flux", api.vantage.name, reason)
+    return versions
 
 
-def _items(api: Api, group: str, plurals: Sequence[str], selector: str = NOT_OURS) -> list[JsonObject]:
+def _list_objects(api: Api, group: str, plurals: Sequence[str], selector: str = NOT_OURS) -> list[JsonObject]:
     """List the objects of these kinds. By default, skip the deliberately broken objects of scenarios."""
-    places = {f"the {one} of Flux": f"/apis/{at}/{one}" for one, at in _versions(api, group, plurals).items()}
-    return [item for what, place in places.items() for item in api.list(what, place, labelSelector=selector)]
+    paths = {
+        f"the {plural} of Flux": f"/apis/{group_version}/{plural}"
+        for plural, group_version in _discover_versions(api, group, plurals).items()
+    }
+    return [item for what, path in paths.items() for item in api.list(what, path, labelSelector=selector)]
 
 
-def _reconciled(resource: flux.Resource, revision: str) -> dict[str, Any]:
+def _parse_common_fields(resource: flux.Resource, revision: str) -> dict[str, Any]:
     metadata, ready = resource.item["metadata"], resource.ready
-    reason, said = str(ready.get("reason", "never reconciled")), str(ready.get("message", ""))
+    reason, message = str(ready.get("reason", "never reconciled")), str(ready.get("message", ""))
     return {
         "kind": resource.item["kind"],
         "namespace": metadata.get("namespace", ""),
@@ -268,17 +289,17 @@ def _reconciled(resource: flux.Resource, revision: str) -> dict[str, Any]:
         "ready": resource.is_ready,
         "suspended": resource.is_suspended,
         "revision": revision,
-        "trouble": "" if resource.is_ready else trouble(reason, said),
+        "trouble": "" if resource.is_ready else trouble(reason, message),
         "interval": resource.interval,
         "reason": reason,
-        "said": said,
+        "said": message,
     }
 
 
-def _source(item: JsonObject) -> Source:
+def _parse_source(item: JsonObject) -> Source:
     source = flux.Source(item)
     return Source(
-        **_reconciled(source, source.revision),
+        **_parse_common_fields(source, source.revision),
         url=source.url,
         branch=source.branch,
         artifact=source.artifact,
@@ -287,10 +308,10 @@ def _source(item: JsonObject) -> Source:
     )
 
 
-def _kustomization(item: JsonObject) -> Kustomization:
+def _parse_kustomization(item: JsonObject) -> Kustomization:
     kustomization = flux.Kustomization(item)
     return Kustomization(
-        **_reconciled(kustomization, kustomization.applied),
+        **_parse_common_fields(kustomization, kustomization.applied),
         source=str(kustomization.source),
         path=kustomization.path,
         needs=tuple(f"{needed.namespace}/{needed.name}" for needed in kustomization.dependencies),
@@ -300,17 +321,21 @@ def _kustomization(item: JsonObject) -> Kustomization:
     )
 
 
-def _helm_release(item: JsonObject) -> HelmRelease:
+def _parse_helm_release(item: JsonObject) -> HelmRelease:
     release = flux.HelmRelease(item)
     upgrades = tuple(
         Upgrade(entry.number, entry.status, entry.chart, entry.values, entry.deployed)
         for entry in release.history
     )
-    written = [one for one in parts(item, "metadata", "managedFields") if "f:spec" in part(one, "fieldsV1")]
-    times = [datetime.fromisoformat(one["time"]) for one in written if one.get("time")]
+    spec_writes = [
+        entry for entry in parts(item, "metadata", "managedFields") if "f:spec" in part(entry, "fieldsV1")
+    ]
+    times = [datetime.fromisoformat(entry["time"]) for entry in spec_writes if entry.get("time")]
     edited = max(times) if times and item["metadata"].get("generation", 1) > 1 else None
     return HelmRelease(
-        **_reconciled(release, upgrades[0].chart if upgrades else ""), upgrades=upgrades, edited=edited
+        **_parse_common_fields(release, upgrades[0].chart if upgrades else ""),
+        upgrades=upgrades,
+        edited=edited,
     )
 
 

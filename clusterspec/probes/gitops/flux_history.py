@@ -37,27 +37,35 @@ def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
     That is the current revision of each Kustomization, and those of its status.history (Flux 2.7) since a time. The
     history has the last five revisions that changed its objects. Raises as `flux.sources`.
     """
-    branches = {f"{one.kind} {one.key}": one.branch for one in flux.sources(api) if one.url == url}
-    followed = {one.key: branches.get(one.source) for one in flux.kustomizations(api)}
+    branches = {
+        f"{source.kind} {source.key}": source.branch for source in flux.sources(api) if source.url == url
+    }
+    followed = {
+        kustomization.key: branches.get(kustomization.source) for kustomization in flux.kustomizations(api)
+    }
     path = f"/apis/{flux.version(api, 'kustomize', 'kustomizations')}/kustomizations"
-    found: set[str] = set()
+    applied_revisions: set[str] = set()
     for item in api.list("the kustomizations of Flux", path, labelSelector=NOT_OURS):
         branch = followed.get(f"{item['metadata']['namespace']}/{item['metadata']['name']}")
         kustomization = Kustomization(item)
         earlier = (entry.revision for entry in kustomization.history if entry.last and entry.last > since)
         # A source with spec.ref.name has the whole reference in its revisions.
         applied = (revision.removeprefix(HEADS) for revision in (kustomization.applied, *earlier))
-        found |= {one for one in applied if branch and one.startswith(f"{branch}@")}
-    return frozenset(found)
+        applied_revisions |= {
+            revision for revision in applied if branch and revision.startswith(f"{branch}@")
+        }
+    return frozenset(applied_revisions)
 
 
 def on_server(vantage: Vantage, remote: git.Remote, applied: Collection[str]) -> tuple[AppliedCommit, ...]:
     """Look revisions up on the Git server; sorted. Raises as `git.commits`, and without a revision."""
     pairs = sorted(
-        (found.reference, found.digest) for found in map(Revision.read, applied) if found.reference
+        (revision.reference, revision.digest)
+        for revision in map(Revision.read, applied)
+        if revision.reference
     )
     if not pairs or len(pairs) != len(applied):
-        why = f"Flux names no commit of a followed branch: {sorted(applied)}"
-        raise CannotObserve("the applied commits", vantage.name, why)
+        reason = f"Flux names no commit of a followed branch: {sorted(applied)}"
+        raise CannotObserve("the applied commits", vantage.name, reason)
     known = {branch: git.commits(vantage, remote, branch) for branch in dict(pairs)}
     return tuple(AppliedCommit(branch, commit, commit in known[branch]) for branch, commit in pairs)

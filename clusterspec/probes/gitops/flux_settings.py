@@ -24,10 +24,10 @@ def access(api: Api, source: flux.Source) -> JsonObject:
 
 def isolates_namespaces(api: Api, namespace: str) -> bool:
     """Tell whether a Kustomization may use only sources of its own namespace. Raises CannotObserve."""
-    found = api.list("the Deployments of Flux", f"/apis/apps/v1/namespaces/{namespace}/deployments")
+    deployments = api.list("the Deployments of Flux", f"/apis/apps/v1/namespaces/{namespace}/deployments")
     return any(
         not _ISOLATED.isdisjoint(container.get("args") or ())
-        for one in found
-        if one["metadata"]["name"] == "kustomize-controller"
-        for container in parts(one, "spec", "template", "spec", "containers")
+        for deployment in deployments
+        if deployment["metadata"]["name"] == "kustomize-controller"
+        for container in parts(deployment, "spec", "template", "spec", "containers")
     )

@@ -57,12 +57,14 @@ def trouble(reason: str, message: str) -> str:
     if reason in {"Progressing", "ProgressingWithRetry", "never reconciled"}:
         return ""
     if _FETCHING.fullmatch(reason):
-        return next((kind for kind, words in _BY_MESSAGE if re.search(words, message)), OTHER)
+        return next(
+            (kind for kind, message_pattern in _BY_MESSAGE if re.search(message_pattern, message)), OTHER
+        )
     return next(
         (
             kind
-            for kind, wanted, words in _BY_REASON
-            if re.fullmatch(wanted, reason) and re.search(words, message)
+            for kind, reason_pattern, message_pattern in _BY_REASON
+            if re.fullmatch(reason_pattern, reason) and re.search(message_pattern, message)
         ),
         OTHER,
     )

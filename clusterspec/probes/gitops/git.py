@@ -77,11 +77,11 @@ def run(vantage: Vantage, remote: Remote, *arguments: str, timeout: float) -> Co
             return Completed(
                 argv, attempt.earlier.status, "", f"Authentication failed: {refusals.NOT_SENT_AGAIN}"
             )
-        done = vantage.run(argv, timeout=timeout)
-        attempt.accepted = not done.returncode
-        if done.returncode and _REFUSED.search(done.stderr):
-            attempt.refusal = refusals.Refusal(done.returncode)
-        return done
+        process = vantage.run(argv, timeout=timeout)
+        attempt.accepted = not process.returncode
+        if process.returncode and _REFUSED.search(process.stderr):
+            attempt.refusal = refusals.Refusal(process.returncode)
+        return process
 
 
 def branches(
@@ -93,23 +93,25 @@ def branches(
         CannotObserve: the server did not answer, or refused; with git's message.
 
     """
-    done = run(vantage, remote, "ls-remote", "--heads", remote.url, f"refs/heads/{pattern}", timeout=timeout)
-    found = [_COMMIT.fullmatch(line) for line in done.stdout.splitlines()]
-    if done.returncode or not all(found):
-        raise CannotObserve(f"the branches of {remote.url}", vantage.name, said(done))
-    return {line[2]: line[1] for line in found if line}
+    process = run(
+        vantage, remote, "ls-remote", "--heads", remote.url, f"refs/heads/{pattern}", timeout=timeout
+    )
+    matches = [_COMMIT.fullmatch(line) for line in process.stdout.splitlines()]
+    if process.returncode or not all(matches):
+        raise CannotObserve(f"the branches of {remote.url}", vantage.name, said(process))
+    return {line[2]: line[1] for line in matches if line}
 
 
 def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 60.0) -> frozenset[str]:
     """Return the hashes of a branch's history. vantage: has the files of this machine. Raises as `branches`."""
     with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
-        only = ("--quiet", "--bare", "--single-branch", "--filter=tree:0", f"--branch={branch}")
-        done = run(vantage, remote, "clone", *only, remote.url, folder, timeout=timeout)
-        if not done.returncode:
-            done = vantage.run(remote.command(f"--git-dir={folder}", "rev-list", "HEAD"), timeout=timeout)
-    if done.returncode or not _HASHES.fullmatch(done.stdout):
-        raise CannotObserve(f"the history of {branch} at {remote.url}", vantage.name, said(done))
-    return frozenset(done.stdout.split())
+        options = ("--quiet", "--bare", "--single-branch", "--filter=tree:0", f"--branch={branch}")
+        process = run(vantage, remote, "clone", *options, remote.url, folder, timeout=timeout)
+        if not process.returncode:
+            process = vantage.run(remote.command(f"--git-dir={folder}", "rev-list", "HEAD"), timeout=timeout)
+    if process.returncode or not _HASHES.fullmatch(process.stdout):
+        raise CannotObserve(f"the history of {branch} at {remote.url}", vantage.name, said(process))
+    return frozenset(process.stdout.split())
 
 
 def unknown_key() -> str:

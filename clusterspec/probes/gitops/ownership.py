@@ -31,11 +31,11 @@ _TOOLS = re.compile(r"helm(\.exe)?|(kubectl|k9s|Lens|Mozilla|curl)\b.*")
 
 Terraform, Pulumi and their providers are excluded: they are declarative and run again in a rebuild.
 """
-_FOR_THE_SUITE = re.compile(r"clusterspec(-.+)?")
+_CLUSTERSPEC_NAME = re.compile(r"clusterspec(-.+)?")
 """Names of objects that users apply for clusterspec: roles, nightly Jobs and the probe namespace."""
 _OURS = ("app.kubernetes.io/managed-by", "clusterspec")
 _HELM_RECORD = ("owner", "helm")
-_OF_A_CNI = re.compile(r"calico|cilium|(kube-)?flannel|tigera-operator")
+_CNI_RELEASE = re.compile(r"calico|cilium|(kube-)?flannel|tigera-operator")
 """Common Helm release names of CNI plugins. Flux needs the pod network, so it cannot install them."""
 
 
@@ -86,18 +86,22 @@ class Holdings:
 
     def without(self, patterns: Collection[str]) -> Holdings:
         """Return a copy without objects whose key matches one of these patterns ("ConfigMap kube-system/*")."""
-        found = (one for one in self.found if not any(fnmatchcase(one.key, each) for each in patterns))
-        return replace(self, found=tuple(found))
+        remaining = (
+            drifted
+            for drifted in self.found
+            if not any(fnmatchcase(drifted.key, pattern) for pattern in patterns)
+        )
+        return replace(self, found=tuple(remaining))
 
     @property
     def unowned(self) -> tuple[Held, ...]:
         """The objects that no Kustomization has applied."""
-        return tuple(one for one in self.found if not (one.tracked or one.certificate))
+        return tuple(drifted for drifted in self.found if not (drifted.tracked or drifted.certificate))
 
     @property
     def edited(self) -> tuple[Held, ...]:
         """The manually edited objects that belong to a Kustomization or a Certificate."""
-        return tuple(one for one in self.found if one.tracked or one.certificate)
+        return tuple(drifted for drifted in self.found if drifted.tracked or drifted.certificate)
 
     def __str__(self) -> str:
         return f"{self.objects} objects; drifted from Git: {'; '.join(map(str, self.found)) or 'none'}"
@@ -112,58 +116,58 @@ def beside_git(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
         CannotObserve: also when a single kind could not be listed, or nothing exists.
 
     """
-    owners = {key: one.key for one in kustomizations for key in one.objects}
+    owners = {key: kustomization.key for kustomization in kustomizations for key in kustomization.objects}
     with api.burst:
-        listed = at_once(lambda kind: _of_kind(api, kind), objects.kinds(api), most=objects.AT_ONCE)
-    every = [(kind, item) for kind, items in listed.items() for item in items]
-    if not every:
+        listed = at_once(lambda kind: _list_metadata(api, kind), objects.kinds(api), most=objects.AT_ONCE)
+    all_objects = [(kind, item) for kind, items in listed.items() for item in items]
+    if not all_objects:
         raise CannotObserve(
             "the objects of the cluster", api.vantage.name, "the API lists no object of any kind"
         )
-    return Holdings(len(every), tuple(sorted(_held(every, owners))))
+    return Holdings(len(all_objects), tuple(sorted(_find_drifted(all_objects, owners))))
 
 
 def twice(kustomizations: Collection[Kustomization]) -> tuple[Shared, ...]:
     """Return the objects that several Kustomizations have applied, sorted."""
     owners: dict[str, list[str]] = {}
-    for one in kustomizations:
-        for key in one.objects:
-            owners.setdefault(key, []).append(one.key)
-    return tuple(Shared(key, tuple(sorted(found))) for key, found in sorted(owners.items()) if len(found) > 1)
+    for kustomization in kustomizations:
+        for key in kustomization.objects:
+            owners.setdefault(key, []).append(kustomization.key)
+    return tuple(Shared(key, tuple(sorted(names))) for key, names in sorted(owners.items()) if len(names) > 1)
 
 
 def place(api: Api, key: str) -> str:
     """Return the path of an object in the API. key: as of `probes.gitops.flux.object_key`. Raises CannotObserve."""
-    whole, _, rest = key.partition(" ")
-    kind, _, group = whole.partition(".")
+    qualified_kind, _, rest = key.partition(" ")
+    kind, _, group = qualified_kind.partition(".")
     namespace, _, name = rest.rpartition("/")
-    for each in objects.kinds(api, group):
-        if each.name == kind:
-            return f"{each.group}{f'/namespaces/{namespace}' if namespace else ''}/{each.plural}/{name}"
+    for served_kind in objects.kinds(api, group):
+        if served_kind.name == kind:
+            return f"{served_kind.group}{f'/namespaces/{namespace}' if namespace else ''}/{served_kind.plural}/{name}"
     raise CannotObserve(key, api.vantage.name, "the cluster does not serve its kind")
 
 
 def owner(api: Api, key: str) -> str:
     """Return the Kustomization that the labels of an object name, as "NAMESPACE/NAME". Raises CannotObserve."""
-    return _owner(part(api.get(key, place(api, key)) or {}, "metadata", "labels"))
+    return _get_labelled_owner(part(api.get(key, place(api, key)) or {}, "metadata", "labels"))
 
 
-def _owner(labels: Mapping[str, str]) -> str:
-    named = flux.kustomization_of(labels)
-    return f"{named.namespace}/{named.name}" if named else ""
+def _get_labelled_owner(labels: Mapping[str, str]) -> str:
+    labelled_owner = flux.kustomization_of(labels)
+    return f"{labelled_owner.namespace}/{labelled_owner.name}" if labelled_owner else ""
 
 
-def _group(kind: Kind) -> str:
+def _get_api_group(kind: Kind) -> str:
     return kind.group.split("/")[2] if kind.group.startswith("/apis/") else ""
 
 
-def _of_kind(api: Api, kind: Kind) -> Sequence[JsonObject]:
-    found = api.list(f"the {kind.plural}", f"{kind.group}/{kind.plural}", metadata=True)
-    return [part(item, "metadata") for item in found]
+def _list_metadata(api: Api, kind: Kind) -> Sequence[JsonObject]:
+    resources = api.list(f"the {kind.plural}", f"{kind.group}/{kind.plural}", metadata=True)
+    return [part(item, "metadata") for item in resources]
 
 
-def _held(every: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) -> Iterator[Held]:
-    for kind, metadata in every:
+def _find_drifted(all_objects: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) -> Iterator[Held]:
+    for kind, metadata in all_objects:
         labels: dict[str, str] = metadata.get("labels") or {}
         if (
             metadata.get("ownerReferences")
@@ -171,37 +175,37 @@ def _held(every: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) ->
             or {_OURS, _HELM_RECORD} & labels.items()
         ):
             continue
-        key = object_key(kind.name, _group(kind), metadata.get("namespace", ""), metadata["name"])
-        named = _owner(labels)
-        tools = tuple(sorted(set(_tools(metadata))))
-        if not named and any(
-            _FOR_THE_SUITE.fullmatch(metadata.get(each, "")) for each in ("namespace", "name")
+        key = object_key(kind.name, _get_api_group(kind), metadata.get("namespace", ""), metadata["name"])
+        labelled_owner = _get_labelled_owner(labels)
+        tools = tuple(sorted(set(_list_manual_tools(metadata))))
+        if not labelled_owner and any(
+            _CLUSTERSPEC_NAME.fullmatch(metadata.get(field, "")) for field in ("namespace", "name")
         ):
             continue
         release = part(metadata, "annotations").get("meta.helm.sh/release-name", "")
-        if not named and tools == ("helm",) and _OF_A_CNI.fullmatch(release):
+        if not labelled_owner and tools == ("helm",) and _CNI_RELEASE.fullmatch(release):
             continue
-        if tools and key not in owners and (issued := _issued(key, metadata, tools)):
+        if tools and key not in owners and (issued := _parse_issued_secret(key, metadata, tools)):
             yield issued
-        elif tools or (named and key not in owners):
-            pruned = bool(named) and key not in owners and "deletionTimestamp" in metadata
-            yield Held(key, owners.get(key, named), tools, tracked=key in owners, pruned=pruned)
+        elif tools or (labelled_owner and key not in owners):
+            pruned = bool(labelled_owner) and key not in owners and "deletionTimestamp" in metadata
+            yield Held(key, owners.get(key, labelled_owner), tools, tracked=key in owners, pruned=pruned)
 
 
-def _issued(key: str, metadata: JsonObject, tools: tuple[str, ...]) -> Held | None:
+def _parse_issued_secret(key: str, metadata: JsonObject, tools: tuple[str, ...]) -> Held | None:
     """Return a Secret that cert-manager writes. A copy of one has its annotations too, but not this manager."""
     annotations = part(metadata, "annotations")
     certificate = annotations.get("cert-manager.io/certificate-name", "")
-    managers = (each.get("manager") for each in parts(metadata, "managedFields"))
+    managers = (entry.get("manager") for entry in parts(metadata, "managedFields"))
     if not certificate or "cert-manager-certificates-issuing" not in managers:
         return None
     hosts = tuple(filter(None, str(annotations.get("cert-manager.io/alt-names", "")).split(",")))
     return Held(key, tools=tools, certificate=certificate, hosts=hosts)
 
 
-def _tools(metadata: JsonObject) -> Iterator[str]:
+def _list_manual_tools(metadata: JsonObject) -> Iterator[str]:
     """Yield the interactive tools that wrote fields other than the status."""
-    for each in parts(metadata, "managedFields"):
-        name = str(each.get("manager", ""))
-        if not each.get("subresource") and _TOOLS.fullmatch(name):
+    for entry in parts(metadata, "managedFields"):
+        name = str(entry.get("manager", ""))
+        if not entry.get("subresource") and _TOOLS.fullmatch(name):
             yield name

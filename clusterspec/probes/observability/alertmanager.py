@@ -66,7 +66,7 @@ CLUSTER_SPLIT = Rule(
 )
 
 
-_OF_ALL = frozenset({"severity", "cluster", "prometheus", "prometheus_replica", "env", "environment"})
+_GENERIC_LABELS = frozenset({"severity", "cluster", "prometheus", "prometheus_replica", "env", "environment"})
 """Labels that name neither an alert nor its object."""
 _ANYTHING = "Zq7 any_value-0.9"
 
@@ -78,36 +78,38 @@ def configuration(server: Server) -> JsonObject:
 
 def alerts(server: Server, labels: Mapping[str, str]) -> list[JsonObject]:
     """Return the alerts with these labels, including suppressed alerts."""
-    found: list[JsonObject] = server.json("/api/v2/alerts")
-    return [one for one in found if labels.items() <= one["labels"].items()]
+    all_alerts: list[JsonObject] = server.json("/api/v2/alerts")
+    return [alert for alert in all_alerts if labels.items() <= alert["labels"].items()]
 
 
 def not_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
     """Yield a finding if no alert of this name fires with these labels."""
-    if any(one.name == name and labels.items() <= one.labels.items() for one in rules.firing(prometheus)):
+    if any(
+        alert.name == name and labels.items() <= alert.labels.items() for alert in rules.firing(prometheus)
+    ):
         return
-    if any(one["name"] == name for group in rules.groups(prometheus) for one in parts(group, "rules")):
-        yield Finding.of(NOT_FIRING, Ref("Alert", "", name), f"it does not fire{_for(labels)}")
+    if any(rule["name"] == name for group in rules.groups(prometheus) for rule in parts(group, "rules")):
+        yield Finding.of(NOT_FIRING, Ref("Alert", "", name), f"it does not fire{_format_labels(labels)}")
     else:
-        yield _without_rule(name)
+        yield _report_missing_rule(name)
 
 
 def not_active(prometheus: Server, server: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
     """Yield why an alert that fires is not active in Alertmanager."""
-    found = alerts(server, {"alertname": name, **labels})
+    matching = alerts(server, {"alertname": name, **labels})
     # Alertmanager keeps an alert for minutes after it last heard of it.
-    known = parts(prometheus.json("/api/v1/alertmanagers"), "data", "activeAlertmanagers")
-    if not found or not known:
-        sent = ", ".join(one["url"] for one in known) or "no Alertmanager"
-        message = f"{name} fires, and does not reach {server.object}; alerts are sent to {sent}"
+    alertmanagers = parts(prometheus.json("/api/v1/alertmanagers"), "data", "activeAlertmanagers")
+    if not matching or not alertmanagers:
+        urls = ", ".join(endpoint["url"] for endpoint in alertmanagers) or "no Alertmanager"
+        message = f"{name} fires, and does not reach {server.object}; alerts are sent to {urls}"
         yield Finding.of(NOT_SENT, prometheus.object, message)
-    for status in (one["status"] for one in found):
+    for status in (alert["status"] for alert in matching):
         for silence in status.get("silencedBy") or ():
             yield Finding.of(
                 SILENCED,
                 Ref("Silence", "", silence),
-                f"it mutes {name}{_for(labels)}",
-                remediation=_expire(silence),
+                f"it mutes {name}{_format_labels(labels)}",
+                remediation=_format_expire_advice(silence),
             )
         if status.get("inhibitedBy"):
             yield Finding.of(INHIBITED, Ref("Alert", "", name), "another alert mutes it")
@@ -121,43 +123,46 @@ def inactive(prometheus: Server, server: Server, name: str) -> Iterable[Finding]
 def unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
     """Yield a finding for each receiver that gets critical alerts but has no integration."""
     routes, lost = configuration(server), dict[str, set[str]]()
-    critical = [one for one in rules.alerting(prometheus) if one.labels.get("severity") == rules.CRITICAL]
+    critical = [rule for rule in rules.alerting(prometheus) if rule.labels.get("severity") == rules.CRITICAL]
     if not critical:
         yield rules.without_critical_rule(prometheus)
     for rule in critical:
-        chosen = routing.receivers(routes, rule.labels)
-        if not any(one.integrations for one in chosen):
-            lost.setdefault(chosen[0].name, set()).add(rule.name)
+        receivers = routing.receivers(routes, rule.labels)
+        if not any(receiver.integrations for receiver in receivers):
+            lost.setdefault(receivers[0].name, set()).add(rule.name)
     for name, names in sorted(lost.items()):
-        said = f"the receiver has no integration but gets {len(names)} critical alerts: {', '.join(sorted(names)[:5])}"
-        yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", name), said)
+        message = (
+            f"the receiver has no integration but gets {len(names)} critical alerts: "
+            f"{', '.join(sorted(names)[:5])}"
+        )
+        yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", name), message)
 
 
 def misrouted(
     prometheus: Server, server: Server, name: str, labels: Mapping[str, str], receiver: str
 ) -> Iterator[Finding]:
     """Yield why the alert for a pod with these labels would not reach this receiver, or would page someone else."""
-    routes, found = configuration(server), rules.alerting(prometheus)
-    if not any(one.name == name for one in found):
-        yield _without_rule(name)
+    routes, alerting_rules = configuration(server), rules.alerting(prometheus)
+    if not any(rule.name == name for rule in alerting_rules):
+        yield _report_missing_rule(name)
     advice = f'Make the first route one to {receiver} for namespace =~ "clusterspec-[0-9a-f]{{8}}-.*".'
     # A failing pod also fires the other alerts about pods.
-    for rule in (rule for rule in found if rule.name == name or "kube_pod_" in rule.expression):
+    for rule in (rule for rule in alerting_rules if rule.name == name or "kube_pod_" in rule.expression):
         possible = routing.possible_receivers(routes, _possible_labels(rule, labels))
-        chosen = [candidate for candidate in possible if candidate.integrations]
-        others = [candidate for candidate in chosen if candidate.name != receiver]
-        if others or (rule.name == name and not chosen):
+        receivers = [candidate for candidate in possible if candidate.integrations]
+        others = [candidate for candidate in receivers if candidate.name != receiver]
+        if others or (rule.name == name and not receivers):
             names = ", ".join(other.name for other in others) or "nobody"
             unknown = ", ".join(sorted({label for other in others for label in possible[other]}))
             reaches = (
                 f"may reach {names}, depending on its label {unknown}" if unknown else f"would reach {names}"
             )
-            said = f"{rule.name} of the scenario's pod {reaches}, so no pod was started"
-            yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", receiver), said, remediation=advice)
+            message = f"{rule.name} of the scenario's pod {reaches}, so no pod was started"
+            yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", receiver), message, remediation=advice)
             return
-        if rule.name == name and not chosen[0].resolves:
-            said = "the receiver would not be notified when an alert resolves"
-            yield Finding.of(RESOLVED_NOT_SENT, Ref("Receiver", "", receiver), said)
+        if rule.name == name and not receivers[0].resolves:
+            message = "the receiver would not be notified when an alert resolves"
+            yield Finding.of(RESOLVED_NOT_SENT, Ref("Receiver", "", receiver), message)
 
 
 def _possible_labels(rule: rules.AlertingRule, of_pod: Mapping[str, str]) -> dict[str, set[str]]:
@@ -174,26 +179,33 @@ def _possible_labels(rule: rules.AlertingRule, of_pod: Mapping[str, str]) -> dic
 
 def silences(server: Server, longest: float) -> Iterator[Finding]:
     """Yield findings for silences that are too broad or last more than `longest` seconds."""
-    for one in server.json("/api/v2/silences"):
-        if one["status"]["state"] == "expired":
+    for silence in server.json("/api/v2/silences"):
+        if silence["status"]["state"] == "expired":
             continue
-        matchers, lasts = (
-            matchers_of(one),
-            unix(one["endsAt"]) - unix(one["startsAt"]),
+        matchers, duration = (
+            matchers_of(silence),
+            unix(silence["endsAt"]) - unix(silence["startsAt"]),
         )
-        name, by = Ref("Silence", "", one["id"]), (f"by {one['createdBy']}: {one['comment']}",)
-        said = f"it mutes {', '.join(map(str, matchers))} for {span(lasts)}, until {one['endsAt']}"
-        if not any(map(_narrows, matchers)):
+        name, evidence = (
+            Ref("Silence", "", silence["id"]),
+            (f"by {silence['createdBy']}: {silence['comment']}",),
+        )
+        message = f"it mutes {', '.join(map(str, matchers))} for {span(duration)}, until {silence['endsAt']}"
+        if not any(map(_is_specific, matchers)):
             yield Finding.of(
                 SILENCED,
                 name,
-                f"{said}; that names no alert and no object",
-                *by,
-                remediation=_expire(one["id"]),
+                f"{message}; that names no alert and no object",
+                *evidence,
+                remediation=_format_expire_advice(silence["id"]),
             )
-        elif lasts > longest:
+        elif duration > longest:
             yield Finding.of(
-                SILENCED, name, f"{said}; the limit is {span(longest)}", *by, remediation=_expire(one["id"])
+                SILENCED,
+                name,
+                f"{message}; the limit is {span(longest)}",
+                *evidence,
+                remediation=_format_expire_advice(silence["id"]),
             )
 
 
@@ -201,38 +213,41 @@ def not_reloaded(servers: Sequence[Server]) -> Iterator[Finding]:
     """Yield a finding for each replica that rejected its configuration or is missing peers."""
     for server in servers:
         if total(server.metrics().get("alertmanager_config_last_reload_successful")) != 1:
-            said = "Alertmanager still runs an earlier configuration and would fail to restart"
-            yield Finding.of(CONFIGURATION_REJECTED, server.object, said)
+            message = "Alertmanager still runs an earlier configuration and would fail to restart"
+            yield Finding.of(CONFIGURATION_REJECTED, server.object, message)
         members = max(len(parts(server.json("/api/v2/status"), "cluster", "peers")), 1)
         if members < len(servers):
-            said = f"a replica sees {members} of {len(servers)} cluster members, so notifications are duplicated and silences differ"
-            yield Finding.of(CLUSTER_SPLIT, server.object, said)
+            message = (
+                f"a replica sees {members} of {len(servers)} cluster members, so notifications are "
+                "duplicated and silences differ"
+            )
+            yield Finding.of(CLUSTER_SPLIT, server.object, message)
 
 
 def matchers_of(silence: JsonObject) -> list[Matcher]:
     """Return the conditions of a silence."""
-    return [_matcher(item) for item in silence["matchers"]]
+    return [_parse_matcher(item) for item in silence["matchers"]]
 
 
-def _matcher(item: JsonObject) -> Matcher:
+def _parse_matcher(item: JsonObject) -> Matcher:
     equal, regex = item.get("isEqual", True), item.get("isRegex")
     return Matcher(
         item["name"], ("=~" if equal else "!~") if regex else ("=" if equal else "!="), item["value"]
     )
 
 
-def _narrows(matcher: Matcher) -> bool:
-    return matcher.label not in _OF_ALL and not matcher.accepts("") and not matcher.accepts(_ANYTHING)
+def _is_specific(matcher: Matcher) -> bool:
+    return matcher.label not in _GENERIC_LABELS and not matcher.accepts("") and not matcher.accepts(_ANYTHING)
 
 
-def _without_rule(name: str) -> Finding:
+def _report_missing_rule(name: str) -> Finding:
     advice = "Load the rule, or correct its name in [alerts] of the inventory."
     return Finding.of(NO_RULE, Ref("Alert", "", name), "Prometheus has no such rule", remediation=advice)
 
 
-def _expire(silence: str) -> str:
+def _format_expire_advice(silence: str) -> str:
     return f"Expire the silence: amtool silence expire {silence}"
 
 
-def _for(labels: Mapping[str, str]) -> str:
+def _format_labels(labels: Mapping[str, str]) -> str:
     return "".join(f" for the {key} {value}" for key, value in labels.items())

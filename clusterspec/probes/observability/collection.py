@@ -20,8 +20,8 @@ _LAST_LINES = 5
 """One of these suffices, since a collector may drop single lines on purpose."""
 _EXCLUDING = {"fluentbit.io/exclude": "true", "vector.dev/exclude": "true"}
 _STAMPED = re.compile(r"^(\d{4}-\S+) +\S", re.MULTILINE)
-_ITS_LOG = "Read the collector's log on that node."
-_MOST_NAMED, _AT_ONCE = 5, 4
+_COLLECTOR_ADVICE = "Read the collector's log on that node."
+_MAX_LISTED, _CONCURRENCY = 5, 4
 
 
 def has_pod_label(pipeline: Pipeline, now: float) -> bool:
@@ -31,10 +31,10 @@ def has_pod_label(pipeline: Pipeline, now: float) -> bool:
 
 def uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: float) -> Iterator[Finding]:
     """Yield findings for nodes and namespaces with pods whose latest lines are not in the store."""
-    labels, pods = pipeline.labels, _one_of_each(pipeline, running)
+    labels, pods = pipeline.labels, _sample_pods(pipeline, running)
     recent = pipeline.store.counts((labels.namespace, labels.pod), now - _RECENT_SECONDS, now)
     quiet = (name for name in pods if name not in recent)
-    stored = at_once(lambda name: _is_stored(pipeline, pods[name], now), quiet, most=_AT_ONCE)
+    stored = at_once(lambda name: _is_stored(pipeline, pods[name], now), quiet, most=_CONCURRENCY)
     arriving = {pod["spec"]["nodeName"] for name, pod in pods.items() if stored.get(name, True)}
     missing = dict[Ref, list[str]]()
     for name in (name for name, is_stored in stored.items() if is_stored is False):
@@ -43,16 +43,16 @@ def uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: float)
         missing.setdefault(place, []).append("/".join(name))
     store = pipeline.store.server.object
     for where, names in sorted(missing.items()):
-        advice = _ITS_LOG if where.kind == "Node" else None
-        said = f"{store} has none of the last lines of {', '.join(sorted(names)[:_MOST_NAMED])}"
-        yield Finding.of(NOT_COLLECTED, where, said, remediation=advice)
+        advice = _COLLECTOR_ADVICE if where.kind == "Node" else None
+        message = f"{store} has none of the last lines of {', '.join(sorted(names)[:_MAX_LISTED])}"
+        yield Finding.of(NOT_COLLECTED, where, message, remediation=advice)
     if not arriving and not missing:
         yield Finding.of(
             NOT_COLLECTED, store, "it has no line of a running pod", remediation="Start the collector."
         )
 
 
-def _one_of_each(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tuple[str, str], JsonObject]:
+def _sample_pods(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tuple[str, str], JsonObject]:
     """Return one pod of each workload and node, by namespace and name. A collector may leave out its own lines."""
     chosen = dict[tuple[str, ...], JsonObject]()
     for pod in running:
@@ -73,16 +73,18 @@ def _one_of_each(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tupl
 def _is_stored(pipeline: Pipeline, pod: JsonObject, now: float) -> bool | None:
     """Return whether the store has a line as new as the pod's last ones; None if it has printed nothing."""
     query = f"sinceSeconds={_HOUR_SECONDS}&tailLines={_LAST_LINES}&timestamps=true"
-    firsts = [min(times) for log in container_logs(pipeline.api, pod, query) if (times := _times(log))]
+    firsts = [
+        min(times) for log in container_logs(pipeline.api, pod, query) if (times := _parse_timestamps(log))
+    ]
     if not firsts:
         return None
     metadata, labels = pod["metadata"], pipeline.labels
-    own = {labels.namespace: metadata["namespace"], labels.pod: metadata["name"]}
+    selector = {labels.namespace: metadata["namespace"], labels.pod: metadata["name"]}
     return bool(
-        pipeline.store.lines(Question(own, max(firsts) - _EARLIER_SECONDS, now + _LATER_SECONDS, most=1))
+        pipeline.store.lines(Question(selector, max(firsts) - _EARLIER_SECONDS, now + _LATER_SECONDS, most=1))
     )
 
 
-def _times(log: str) -> list[float]:
+def _parse_timestamps(log: str) -> list[float]:
     """Return the times of the lines that have a text."""
     return [unix(time) for time in _STAMPED.findall(log)]

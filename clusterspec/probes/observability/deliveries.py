@@ -40,10 +40,14 @@ class Sent:
 
 def sent(servers: Iterable[Server]) -> Sent:
     """Return the notification counters, summed over all replicas."""
-    found = [server.metrics() for server in servers]
-    tried = sum(total(one.get("alertmanager_notification_requests_total")) for one in found)
-    failed = sum(total(one.get("alertmanager_notification_requests_failed_total")) for one in found)
-    return Sent(tried - failed, failed)
+    replica_metrics = [server.metrics() for server in servers]
+    attempts = sum(
+        total(metrics.get("alertmanager_notification_requests_total")) for metrics in replica_metrics
+    )
+    failed = sum(
+        total(metrics.get("alertmanager_notification_requests_failed_total")) for metrics in replica_metrics
+    )
+    return Sent(attempts - failed, failed)
 
 
 def inbox(vantage: Vantage, url: str) -> Server:
@@ -77,16 +81,16 @@ class Followed:
 
     def not_firing(self) -> tuple[Finding, ...]:
         """Return a finding if the alert is not firing."""
-        counted = sent(self.alertmanagers())
-        if found := tuple(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
-            self.before = counted
-        return found
+        counters = sent(self.alertmanagers())
+        if findings := tuple(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
+            self.before = counters
+        return findings
 
     def still_firing(self) -> Iterator[Finding]:
         """Yield a finding if the alert is still firing."""
-        counted = sent(self.alertmanagers())
+        counters = sent(self.alertmanagers())
         if not any(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
-            self.before = counted
+            self.before = counters
             yield Finding.of(NOT_RESOLVED, Ref("Alert", "", self.name), "it fires although its cause is gone")
 
     def undelivered(self, state: str) -> Iterable[Finding]:
@@ -100,54 +104,58 @@ class Followed:
         failed = now.failed > self.before.failed
         try:
             if (
-                state in self._received(self.inbox)
+                state in self._list_received_states(self.inbox)
                 if self.inbox
                 else now.delivered > self.before.delivered and not failed
             ):
                 return ()
         except Failed as unread:
             evidence = (f"its inbox{unread.finding.message}",)
-        why = "Alertmanager's requests fail" if failed else "no Alertmanager request has failed"
+        cause = "Alertmanager's requests fail" if failed else "no Alertmanager request has failed"
         advice = (
             "Read the error in Alertmanager's log."
             if failed
             else "Check the route's intervals, and the receiver's URL."
         )
-        said = f"the receiver was not notified that the alert is {state}; {why}"
+        message = f"the receiver was not notified that the alert is {state}; {cause}"
         return (
             Finding.of(
-                NOT_DELIVERED, Ref("Receiver", "", self.receiver), said, *evidence, remediation=advice
+                NOT_DELIVERED, Ref("Receiver", "", self.receiver), message, *evidence, remediation=advice
             ),
         )
 
-    def _received(self, listing: Server) -> set[str]:
+    def _list_received_states(self, listing: Server) -> set[str]:
         wanted = {**self.labels, "alertname": self.name}.items()
-        return {str(one["status"]) for one in _alerts(listing.text("")) if wanted <= one["labels"].items()}
+        return {
+            str(alert["status"])
+            for alert in _extract_alerts(listing.text(""))
+            if wanted <= alert["labels"].items()
+        }
 
 
-def _alerts(value: object) -> Iterator[dict[str, Any]]:
+def _extract_alerts(value: object) -> Iterator[dict[str, Any]]:
     """Yield the alerts at any depth, also in texts: a service such as ntfy wraps the body as its message."""
     if isinstance(value, str):
-        yield from _alerts(_documents(value))
+        yield from _extract_alerts(_parse_json_documents(value))
     elif isinstance(value, list):
-        for each in cast("list[object]", value):
-            yield from _alerts(each)
+        for element in cast("list[object]", value):
+            yield from _extract_alerts(element)
     elif isinstance(value, dict):
         item = cast("dict[str, Any]", value)
         if isinstance(item.get("labels"), dict) and "status" in item:
             yield item
         else:
-            yield from _alerts(list(item.values()))
+            yield from _extract_alerts(list(item.values()))
 
 
-def _documents(text: str) -> list[object]:
+def _parse_json_documents(text: str) -> list[object]:
     """Return the JSON in a text: one document, or one in each line."""
     if not text.lstrip().startswith(("{", "[")):
         return []
     with contextlib.suppress(ValueError):
         return [json.loads(text)]
-    found = list[object]()
+    documents = list[object]()
     for line in text.splitlines():
         with contextlib.suppress(ValueError):
-            found.append(json.loads(line))
-    return found
+            documents.append(json.loads(line))
+    return documents

@@ -48,7 +48,7 @@ DELAYED = Rule(
 
 Labels: TypeAlias = Mapping[str, str]
 _LONGEST_WAIT_SECONDS = 3600
-_MOST_EXAMPLES, _MOST_NAMED = 200, 5
+_MAX_EXAMPLES, _MAX_LISTED = 200, 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,12 +73,12 @@ def unsent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
     """
     if not (critical := rules.of_severity(metrics, rules.CRITICAL)):
         yield rules.without_critical_rule(metrics)
-    way, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    pipeline, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
     for rule in critical:
-        met = [way.obstacles(labels) for labels in way.examples(rule)]
-        for obstacle in {obstacle for obstacles in met for obstacle in obstacles}:
-            stopped.setdefault((obstacle, obstacle.chosen or not all(met)), set()).add(rule.name)
-    yield from _findings(stopped, "critical", way.week)
+        obstacle_lists = [pipeline.obstacles(labels) for labels in pipeline.examples(rule)]
+        for obstacle in {obstacle for obstacles in obstacle_lists for obstacle in obstacles}:
+            stopped.setdefault((obstacle, obstacle.chosen or not all(obstacle_lists)), set()).add(rule.name)
+    yield from _build_findings(stopped, "critical", pipeline.week)
 
 
 def never_sent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
@@ -86,31 +86,39 @@ def never_sent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]
 
     Dropping, silencing or not routing a warning is legitimate, as is muting it at night.
     """
-    way, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    pipeline, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
     for rule in rules.of_severity(metrics, rules.WARNING):
-        met = [way.find_permanent_obstacles(labels) for labels in way.examples(rule)]
-        for obstacle in {obstacle for obstacles in met for obstacle in obstacles} if all(met) else ():
+        obstacle_lists = [pipeline.find_permanent_obstacles(labels) for labels in pipeline.examples(rule)]
+        for obstacle in (
+            {obstacle for obstacles in obstacle_lists for obstacle in obstacles}
+            if all(obstacle_lists)
+            else ()
+        ):
             stopped.setdefault((obstacle, False), set()).add(rule.name)
-    yield from _findings(stopped, "warning", way.week)
+    yield from _build_findings(stopped, "warning", pipeline.week)
 
 
-def _findings(stopped: Mapping[tuple[Obstacle, bool], set[str]], severity: str, week: Week) -> list[Finding]:
-    found = list[Finding]()
+def _build_findings(
+    stopped: Mapping[tuple[Obstacle, bool], set[str]], severity: str, week: Week
+) -> list[Finding]:
+    findings = list[Finding]()
     for (obstacle, is_warning), names in stopped.items():
         some = "some of " if is_warning and not obstacle.chosen else ""
         alerts = f"{some}{len(names)} {severity} alert{'s' if len(names) > 1 else ''}"
         when = f" {week.text(obstacle.minutes)}" if obstacle.rule in {MUTED, SILENCED} else ""
-        said = f"{obstacle.does.replace('{alerts}', alerts)}{when}: {', '.join(sorted(names)[:_MOST_NAMED])}"
-        found.append(
+        message = (
+            f"{obstacle.does.replace('{alerts}', alerts)}{when}: {', '.join(sorted(names)[:_MAX_LISTED])}"
+        )
+        findings.append(
             Finding.of(
                 obstacle.rule,
                 obstacle.object,
-                said,
+                message,
                 remediation=obstacle.remediation,
                 level="warning" if is_warning else "problem",
             )
         )
-    return in_order(found)
+    return in_order(findings)
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,20 +160,22 @@ class _Way:
 
     def examples(self, rule: rules.AlertingRule) -> list[Labels]:
         """Return sample label sets for the rule's current series, with the labels that affect delivery."""
-        inherited = sorted(self._deciding() - (rule.labels.keys() - rule.external))
-        found = list[Labels]()
+        inherited = sorted(self._list_relevant_labels() - (rule.labels.keys() - rule.external))
+        label_sets = list[Labels]()
         if inherited:
-            counted = f"count by ({', '.join(inherited)}) (\n{promql.without_thresholds(rule.expression)}\n)"
+            expression = (
+                f"count by ({', '.join(inherited)}) (\n{promql.without_thresholds(rule.expression)}\n)"
+            )
             # Without a threshold a join may meet two series where it expects one.
             with contextlib.suppress(Failed):
-                found = [sample.labels for sample in prometheus.query(self.metrics, counted)]
-        found = [labels for labels in found if not SCENARIOS.fullmatch(labels.get("namespace", ""))]
+                label_sets = [sample.labels for sample in prometheus.query(self.metrics, expression)]
+        label_sets = [labels for labels in label_sets if not SCENARIOS.fullmatch(labels.get("namespace", ""))]
         return [
             {**rule.labels, **{name: labels[name] for name in inherited if name in labels}}
-            for labels in found[:_MOST_EXAMPLES] or [dict[str, str]()]
+            for labels in label_sets[:_MAX_EXAMPLES] or [dict[str, str]()]
         ]
 
-    def _deciding(self) -> set[str]:
+    def _list_relevant_labels(self) -> set[str]:
         inhibitions = [
             inhibition
             for inhibition in parts(self.configuration, "inhibit_rules")
@@ -183,24 +193,24 @@ class _Way:
 
     def obstacles(self, labels: Labels) -> list[Obstacle]:
         """Return what keeps an alert from all its receivers in some minute."""
-        sent = self._relabelled(labels)
+        sent = self._relabel(labels)
         if isinstance(sent, Dropped):
-            does = f"{sent} of its alert_relabel_configs drops {{alerts}}"
-            return [Obstacle(self.metrics.object, ALERT_DROPPED, does, ALERT_DROPPED.remediation)]
-        return [*self._inhibiting(sent), *self._silencing(sent), *self._of_routes(sent)]
+            description = f"{sent} of its alert_relabel_configs drops {{alerts}}"
+            return [Obstacle(self.metrics.object, ALERT_DROPPED, description, ALERT_DROPPED.remediation)]
+        return [*self._find_inhibitions(sent), *self._find_silences(sent), *self._find_route_obstacles(sent)]
 
     def find_permanent_obstacles(self, labels: Labels) -> list[Obstacle]:
         """Return the obstacles that permanently mute an alert that has a working receiver."""
-        sent = self._relabelled(labels)
-        if isinstance(sent, Dropped) or not self._sending(sent):
+        sent = self._relabel(labels)
+        if isinstance(sent, Dropped) or not self._list_working_routes(sent):
             return []
-        muting = (obstacle for obstacle in self._of_routes(sent) if obstacle.rule is MUTED)
+        muting = (obstacle for obstacle in self._find_route_obstacles(sent) if obstacle.rule is MUTED)
         return [
-            *(obstacle for obstacle in self._inhibiting(sent) if obstacle.object.name in self.constant),
+            *(obstacle for obstacle in self._find_inhibitions(sent) if obstacle.object.name in self.constant),
             *(obstacle for obstacle in muting if obstacle.minutes == WEEK_MINUTES),
         ]
 
-    def _relabelled(self, labels: Labels) -> Labels | Dropped:
+    def _relabel(self, labels: Labels) -> Labels | Dropped:
         results = [relabelling.relabelled(labels, steps) for steps in self.relabellings]
         return next((result for result in results if not isinstance(result, Dropped)), results[0])
 
@@ -213,7 +223,7 @@ class _Way:
             and (alert.get("severity") != rules.CRITICAL or alert.get("alertname") in self.constant)
         ]
 
-    def _inhibiting(self, labels: Labels) -> Iterator[Obstacle]:
+    def _find_inhibitions(self, labels: Labels) -> Iterator[Obstacle]:
         for inhibition in parts(self.configuration, "inhibit_rules"):
             source, target = (list(routing.matchers(inhibition, side)) for side in ("source_", "target_"))
             for alert in self._sources(inhibition) if routing.accept(target, labels) else ():
@@ -221,15 +231,18 @@ class _Way:
                 mutual = routing.accept(source, labels) and routing.accept(target, alert)
                 equal = all(alert.get(name) == labels.get(name) for name in inhibition.get("equal") or ())
                 if equal and not mutual:
-                    does = f"the alert fires, so the inhibit rule for {', '.join(map(str, target))} mutes {{alerts}}"
+                    description = (
+                        f"the alert fires, so the inhibit rule for {', '.join(map(str, target))} mutes "
+                        f"{{alerts}}"
+                    )
                     yield Obstacle(
                         Ref("Alert", "", str(alert.get("alertname"))),
                         INHIBITED,
-                        does,
+                        description,
                         "Narrow that inhibit rule.",
                     )
 
-    def _silencing(self, labels: Labels) -> Iterator[Obstacle]:
+    def _find_silences(self, labels: Labels) -> Iterator[Obstacle]:
         for silence in self.silences:
             matchers = alertmanager.matchers_of(silence)
             if routing.accept(matchers, labels) and (
@@ -247,29 +260,36 @@ class _Way:
                     ),
                 )
 
-    def _sending(self, labels: Labels) -> list[routing.Route]:
+    def _list_working_routes(self, labels: Labels) -> list[routing.Route]:
         return [route for route in routing.routes(self.configuration, labels) if route.receiver.integrations]
 
-    def _of_routes(self, labels: Labels) -> Iterator[Obstacle]:
-        if not (sending := self._sending(labels)):
+    def _find_route_obstacles(self, labels: Labels) -> Iterator[Obstacle]:
+        if not (sending := self._list_working_routes(labels)):
             receiver = routing.receivers(self.configuration, labels)[0].name
             advice = ALERT_NOT_ROUTED.remediation
             yield Obstacle(
-                Ref("Receiver", "", receiver), ALERT_NOT_ROUTED, "the receiver has no integration but gets {alerts}", advice
+                Ref("Receiver", "", receiver),
+                ALERT_NOT_ROUTED,
+                "the receiver has no integration but gets {alerts}",
+                advice,
             )
-        elif minutes := WEEK_MINUTES.intersection(*map(self._muted, sending)):
+        elif minutes := WEEK_MINUTES.intersection(*map(self._get_muted_minutes, sending)):
             route = sending[0]
             names = (
                 *(f"the mute interval {name}" for name in route.muted),
                 *(f"the active interval {name}" for name in route.active),
             )
-            does = f"because of {' and '.join(names)}, its route holds back {{alerts}}"
-            yield Obstacle(Ref("Receiver", "", route.receiver.name), MUTED, does, MUTED.remediation, minutes)
+            description = f"because of {' and '.join(names)}, its route holds back {{alerts}}"
+            yield Obstacle(
+                Ref("Receiver", "", route.receiver.name), MUTED, description, MUTED.remediation, minutes
+            )
         elif all(seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in sending):
-            does = f"its route waits {sending[0].wait} before it sends {{alerts}}"
-            yield Obstacle(Ref("Receiver", "", sending[0].receiver.name), DELAYED, does, DELAYED.remediation)
+            description = f"its route waits {sending[0].wait} before it sends {{alerts}}"
+            yield Obstacle(
+                Ref("Receiver", "", sending[0].receiver.name), DELAYED, description, DELAYED.remediation
+            )
 
-    def _muted(self, route: routing.Route) -> frozenset[int]:
+    def _get_muted_minutes(self, route: routing.Route) -> frozenset[int]:
         inactive = WEEK_MINUTES.difference(*(self.intervals[name] for name in route.active))
         return (inactive if route.active else frozenset[int]()).union(
             *(self.intervals[name] for name in route.muted)

@@ -62,12 +62,12 @@ def firing(api: Api) -> Firing | None:
     not respond, and `Refused` if the user lacks permission.
     """
     running = api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
-    if pods := _pods_of(_ALERTMANAGER, running):
-        alerts = [alert for pod in pods for alert in _asked(api, pod, "/api/v2/alerts", _ALERTS)]
+    if pods := _find_pods(_ALERTMANAGER, running):
+        alerts = [alert for pod in pods for alert in _query_pod(api, pod, "/api/v2/alerts", _ALERTS)]
         alerts = [alert for alert in alerts if part(alert, "status").get("state") != "suppressed"]
-    elif pods := _pods_of(_PROMETHEUS, running):
-        answers = (_asked(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERTS}}) for pod in pods)
-        alerts = [alert for answer in answers for alert in answer["data"]["alerts"]]
+    elif pods := _find_pods(_PROMETHEUS, running):
+        responses = (_query_pod(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERTS}}) for pod in pods)
+        alerts = [alert for response in responses for alert in response["data"]["alerts"]]
         alerts = [alert for alert in alerts if alert.get("state") == "firing"]
     else:
         return None
@@ -78,8 +78,8 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
     """Yield a finding for each alert that says that something is wrong. alerts: as either program lists them."""
     for item in alerts:
         annotations = part(item, "annotations")
-        says = next(filter(None, map(annotations.get, ("description", "message", "summary"))), "")
-        alert = rules.Alert(item["labels"], " ".join(says.split()))
+        description = next(filter(None, map(annotations.get, ("description", "message", "summary"))), "")
+        alert = rules.Alert(item["labels"], " ".join(description.split()))
         severity = alert.labels.get("severity", "").lower()
         expressions = parse_qs(urlsplit(str(item.get("generatorURL", ""))).query).get("g0.expr", ())
         is_heartbeat = alert.name.lower() in _HEARTBEATS or any(map(rules.is_constant, expressions))
@@ -97,31 +97,31 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
         )
 
 
-def _pods_of(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
-    found = dict[tuple[str, str], _Pod]()
+def _find_pods(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
+    by_owner = dict[tuple[str, str], _Pod]()
     for pod in filter(is_ready, pods):
         metadata = pod["metadata"]
         for container in parts(pod, "spec", "containers"):
             image = str(container.get("image", "")).partition("@")[0].rpartition("/")[2].partition(":")[0]
-            flags = _flags(container)
+            flags = _parse_flags(container)
             # An agent evaluates no rule.
             is_agent = "agent" in flags or "agent" in flags.get("enable-feature", "").split(",")
             is_program = image == program or (image.endswith(f"-{program}") and "config.file" in flags)
             if is_program and not is_agent:
                 port = flags.get("web.listen-address", "").rpartition(":")[2]
                 prefix = flags.get("web.route-prefix", urlsplit(flags.get("web.external-url", "")).path)
-                own = _Pod(
+                candidate = _Pod(
                     metadata["namespace"],
                     metadata["name"],
                     next((owner["name"] for owner in parts(metadata, "ownerReferences")), metadata["name"]),
                     int(port) if port.isdigit() else _PORTS[program],
                     f"/{prefix.strip('/')}".rstrip("/"),
                 )
-                found.setdefault((own.namespace, own.owner), own)
-    return list(found.values())
+                by_owner.setdefault((candidate.namespace, candidate.owner), candidate)
+    return list(by_owner.values())
 
 
-def _flags(container: JsonObject) -> dict[str, str]:
+def _parse_flags(container: JsonObject) -> dict[str, str]:
     words = [str(word) for key in ("command", "args") for word in container.get(key) or ()]
     flags = dict[str, str]()
     for word, following in zip(words, [*words[1:], ""], strict=False):
@@ -131,7 +131,7 @@ def _flags(container: JsonObject) -> dict[str, str]:
     return flags
 
 
-def _asked(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
+def _query_pod(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
     """Query a pod by port forwarding, which NetworkPolicies allow, or else by the proxy (`get` only)."""
     what = f"the alerts of {pod}"
     server = Server(
@@ -143,22 +143,26 @@ def _asked(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
         try:
             return shaped(server.json(path), shape)
         except CannotObserve:
-            return shaped(_by_proxy(api, pod, path), shape)
+            return shaped(_query_by_proxy(api, pod, path), shape)
     except Failed as failed:
         raise CannotObserve(what, api.vantage.name, failed.finding.message) from None
     except ValueError as error:
-        raise CannotObserve(what, api.vantage.name, f"the response is not a list of alerts: {error}") from None
+        raise CannotObserve(
+            what, api.vantage.name, f"the response is not a list of alerts: {error}"
+        ) from None
 
 
-def _by_proxy(api: Api, pod: _Pod, path: str) -> object:
+def _query_by_proxy(api: Api, pod: _Pod, path: str) -> object:
     what = f"the alerts of {pod}"
     proxy = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}:{pod.port}/proxy{pod.prefix}{path}"
     reply = api.request("GET", proxy, what=what)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(what, api.vantage.name, str(reply))
     if reply.status == HTTPStatus.FORBIDDEN:
-        why = f"this requires permission to get pods/proxy, or to create pods/portforward, in {pod.namespace}"
-        raise Refused(what, api.vantage.name, why)
+        reason = (
+            f"this requires permission to get pods/proxy, or to create pods/portforward, in {pod.namespace}"
+        )
+        raise Refused(what, api.vantage.name, reason)
     if reply.status != HTTPStatus.OK:
         raise CannotObserve(what, api.vantage.name, f"HTTP {reply.status} through the API server's proxy")
     return reply.json()

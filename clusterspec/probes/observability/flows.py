@@ -53,7 +53,7 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
     for selector, alerts in series.read(server).items():
         if not selector.metric.endswith(_EVENTS) and selector.metric not in {"up", "ALERTS"}:
             readers.setdefault(selector.metric, set()).update(alerts)
-    history = past.history(partial(_series_at, server, readers), now)
+    history = past.history(partial(_read_series_at, server, readers), now)
     if not history.present:
         yield Finding.of(
             FLOW_STOPPED, server.object, "no target is up", remediation="Check its scrape configuration."
@@ -70,13 +70,13 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
     for name in history.names:
         kind, _, subject = name.partition(" ")
         if kind == "job":
-            yield from _of_job(history, subject, monitors.get(subject, Ref("ScrapeJob", "", subject)))
+            yield from _check_job(history, subject, monitors.get(subject, Ref("ScrapeJob", "", subject)))
         elif kind == "pod" and subject in ready and (change := history.count(name).collapsed(1)):
-            said = f"it is ready and used to be scraped, and has no target {change.since}"
+            message = f"it is ready and used to be scraped, and has no target {change.since}"
             yield Finding.of(
                 FLOW_STOPPED,
                 ready[subject],
-                said,
+                message,
                 remediation="Compare the pod's labels and ports with its monitor.",
             )
         elif kind == "metric":
@@ -90,14 +90,14 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
                 and not series.offering(server, metric)
             ):
                 names = ", ".join(sorted(readers[metric]))
-                said = f"it is up, and lacks {metric} {change.since}; the metric is read by {names}"
+                message = f"it is up, and lacks {metric} {change.since}; the metric is read by {names}"
                 advice = "Check whether an upgrade has renamed the metric, or a setting has switched it off."
                 yield Finding.of(
-                    FLOW_STOPPED, monitors.get(job, Ref("ScrapeJob", "", job)), said, remediation=advice
+                    FLOW_STOPPED, monitors.get(job, Ref("ScrapeJob", "", job)), message, remediation=advice
                 )
 
 
-def _series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
+def _read_series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
     sizes = prometheus.query(server, "max by (job) (scrape_samples_post_metric_relabeling and up == 1)", at)
     if not sizes:
         return {}
@@ -116,22 +116,24 @@ def _series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
     }
 
 
-def _of_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
+def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
     flow = history.level(f"job {job}")
     if (change := flow.collapsed(_FACTOR)) and change.usual >= _FEW_SERIES:
-        said = f"a target used to have {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
+        message = (
+            f"a target used to have {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
+        )
         yield Finding.of(
             FLOW_STOPPED,
             monitor,
-            said,
+            message,
             remediation="Check its metric_relabel_configs, and what its targets return.",
         )
     if change := flow.ran_away(_FACTOR, _MANY_SERIES):
-        said = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
+        message = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
         yield Finding.of(
             FLOW_RUNS_AWAY,
             monitor,
-            said,
+            message,
             remediation="Find the high-cardinality label under Status, TSDB Status.",
         )
 
@@ -149,7 +151,7 @@ def of_lines(
             if name and not SCENARIOS.fullmatch(name)
         }
 
-    history, inhabited = past.history(rates, now), {pod["metadata"]["namespace"] for pod in running}
+    history, active_namespaces = past.history(rates, now), {pod["metadata"]["namespace"] for pod in running}
     if not any((history.present, *history.earlier.values())):
         yield Finding.of(
             FLOW_STOPPED,
@@ -159,17 +161,20 @@ def of_lines(
         )
     for namespace in history.names:
         flow = history.count(namespace)
-        if namespace in inhabited and (change := flow.ceased()):
-            said = f"it had lines at every reading of a week, and has had none {change.since}"
+        if namespace in active_namespaces and (change := flow.ceased()):
+            message = f"it had lines at every reading of a week, and has had none {change.since}"
             advice = "Compare `kubectl logs` of its pods with the store: either they hang, or their lines are dropped."
-            yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), said, remediation=advice)
+            yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), message, remediation=advice)
         change = flow.ran_away(_FACTOR, _MANY_LINES_PER_SECOND)
         if change and rates(now, _STILL_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
-            said = f"it logs {change.present:.0f} lines a second {change.since}; the previous peak was {change.usual:.1f}"
+            message = (
+                f"it logs {change.present:.0f} lines a second {change.since}; the previous peak was "
+                f"{change.usual:.1f}"
+            )
             yield Finding.of(
                 FLOW_RUNS_AWAY,
                 Ref("Namespace", "", namespace),
-                said,
+                message,
                 remediation="Read what its pods print, and check their log level.",
             )
 
@@ -188,19 +193,19 @@ def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> It
     for integration in history.present:
         flow = history.level(integration)
         if change := flow.ceased():
-            said = f"it notified by {integration} at every reading of a week, and has not {change.since}"
+            message = f"it notified by {integration} at every reading of a week, and has not {change.since}"
             yield Finding.of(
-                FLOW_STOPPED, alerts, said, remediation="Check the route of the alert that always fires."
+                FLOW_STOPPED, alerts, message, remediation="Check the route of the alert that always fires."
             )
         change = flow.ran_away(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
         if change and rates(now, 2 * _STILL_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
             sends = (
                 f"it sends {change.present * 3600:.0f} notifications an hour by {integration} {change.since}"
             )
-            said = f"{sends}; the previous peak was {change.usual * 3600:.0f}"
+            message = f"{sends}; the previous peak was {change.usual * 3600:.0f}"
             yield Finding.of(
                 FLOW_RUNS_AWAY,
                 alerts,
-                said,
+                message,
                 remediation="Look for an alert that flaps, and check group_by and repeat_interval.",
             )

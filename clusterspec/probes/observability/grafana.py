@@ -61,15 +61,15 @@ def unhealthy(server: Server) -> Iterator[Finding]:
         yield Finding.of(NO_DATA_SOURCE, server.object, "it has no data source")
     for source in sources:
         reply = server.ask(f"/api/datasources/uid/{source['uid']}/health")
-        said = parsed(reply.body) or {}
-        if said.get("status") == "OK":
+        health = parsed(reply.body) or {}
+        if health.get("status") == "OK":
             continue
         if path := _THROUGH.get(source["type"]):
             if server.ask(f"/api/datasources/proxy/uid/{source['uid']}{path}").status == HTTPStatus.OK:
                 continue
-        elif said.get("messageId") in _NO_CHECK:
+        elif health.get("messageId") in _NO_CHECK:
             continue
-        message = f"{source.get('url')}: {said.get('message') or f'HTTP {reply.status}'}"
+        message = f"{source.get('url')}: {health.get('message') or f'HTTP {reply.status}'}"
         yield Finding.of(DATA_SOURCE_UNHEALTHY, Ref("DataSource", "", source["name"]), message)
 
 
@@ -115,17 +115,21 @@ class _Dashboard:
         chosen, offered = dict[str, str](), False
         for variable in parts(self.model, "templating", "list"):
             values = self._values(variable, chosen)
-            own = [one for one in values if not names.isdisjoint({one, one.rpartition(":")[0]})]
-            chosen[variable["name"]] = next(iter(own or values), "")
-            offered = offered or bool(own)
+            matching = [value for value in values if not names.isdisjoint({value, value.rpartition(":")[0]})]
+            chosen[variable["name"]] = next(iter(matching or values), "")
+            offered = offered or bool(matching)
         return chosen if offered else None
 
     def _values(self, variable: JsonObject, chosen: Mapping[str, str]) -> list[str]:
-        written: Any = variable.get("query") or ""
-        query = str(cast("JsonObject", written).get("query", "") if isinstance(written, dict) else written)
+        raw_query: Any = variable.get("query") or ""
+        query = str(
+            cast("JsonObject", raw_query).get("query", "") if isinstance(raw_query, dict) else raw_query
+        )
         if variable["type"] == "datasource":
-            return [one["uid"] for one in self._default_first() if one["type"] == query]
-        if variable["type"] == "query" and (match := _LABEL_VALUES.fullmatch(_filled(query, chosen))):
+            return [source["uid"] for source in self._default_first() if source["type"] == query]
+        if variable["type"] == "query" and (
+            match := _LABEL_VALUES.fullmatch(_substitute_variables(query, chosen))
+        ):
             uid = self._source(variable.get("datasource"), chosen)
             path = f"/api/datasources/uid/{uid}/resources/api/v1/label/{match[2]}/values"
             series = {"match[]": match[1]} if match[1] else {}
@@ -134,30 +138,34 @@ class _Dashboard:
                 or []
             )
         current: Any = part(variable, "current").get("value", query)
-        return [str(one) for one in cast("list[object]", current if isinstance(current, list) else [current])]
+        return [
+            str(value) for value in cast("list[object]", current if isinstance(current, list) else [current])
+        ]
 
     def empty(self, chosen: Mapping[str, str]) -> list[str]:
         """Return the titles of the panels of which no query has data of the last ten minutes."""
         top = parts(self.model, "panels") or parts(self.model, "rows")
-        panels = [*top, *(one for row in top for one in parts(row, "panels"))]
-        asked = [(one, queries) for one in panels if (queries := self._queries(one, chosen))]
-        if not asked:
+        panels = [*top, *(panel for row in top for panel in parts(row, "panels"))]
+        panel_queries = [(panel, queries) for panel in panels if (queries := self._queries(panel, chosen))]
+        if not panel_queries:
             return ["any panel"]
-        return [str(panel.get("title")) for panel, queries in asked if not self._has_data(queries)]
+        return [str(panel.get("title")) for panel, queries in panel_queries if not self._has_data(queries)]
 
     def _queries(self, panel: JsonObject, chosen: Mapping[str, str]) -> list[JsonObject]:
         return [
             {
                 "refId": f"Q{number}",
-                "datasource": {"uid": self._source(one.get("datasource") or panel.get("datasource"), chosen)},
+                "datasource": {
+                    "uid": self._source(target.get("datasource") or panel.get("datasource"), chosen)
+                },
                 # The server replaces $__rate_interval and the like.
-                "expr": _filled(one["expr"], chosen),
+                "expr": _substitute_variables(target["expr"], chosen),
                 "range": True,
                 "intervalMs": 60_000,
                 "maxDataPoints": 10,
             }
-            for number, one in enumerate(parts(panel, "targets"))
-            if one.get("expr") and not one.get("hide")
+            for number, target in enumerate(parts(panel, "targets"))
+            if target.get("expr") and not target.get("hide")
         ]
 
     def _has_data(self, queries: list[JsonObject]) -> bool:
@@ -174,13 +182,15 @@ class _Dashboard:
     def _source(self, reference: object, chosen: Mapping[str, str]) -> str:
         """Resolve a data source UID or name to a UID. An empty reference means the default data source."""
         text = cast("JsonObject", reference).get("uid") if isinstance(reference, dict) else reference
-        wanted = _filled(str(text or ""), chosen)
-        found = (one["uid"] for one in self._default_first() if wanted in {"", one["uid"], one["name"]})
-        return next(found, wanted)
+        wanted = _substitute_variables(str(text or ""), chosen)
+        uids = (
+            source["uid"] for source in self._default_first() if wanted in {"", source["uid"], source["name"]}
+        )
+        return next(uids, wanted)
 
     def _default_first(self) -> list[JsonObject]:
-        return sorted(self.sources, key=lambda one: not one.get("isDefault"))
+        return sorted(self.sources, key=lambda source: not source.get("isDefault"))
 
 
-def _filled(text: str, chosen: Mapping[str, str]) -> str:
+def _substitute_variables(text: str, chosen: Mapping[str, str]) -> str:
     return _VARIABLE.sub(lambda match: chosen.get(match[1] or match[2] or match[3], match[0]), text)

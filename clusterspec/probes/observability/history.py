@@ -43,7 +43,7 @@ class Flow:
 
     def collapsed(self, factor: float) -> Change | None:
         """Detect a drop by `factor` below the preceding readings. Suits flows without a daily cycle."""
-        return self._change(lambda before, after: _fall(before[-_FEWEST_READINGS:], after, factor))
+        return self._change(lambda before, after: _detect_drop(before[-_FEWEST_READINGS:], after, factor))
 
     def ceased(self) -> Change | None:
         """Detect an hour at zero after a week of nonzero readings. Suits flows that may pause."""
@@ -67,7 +67,7 @@ class Flow:
         return None
 
 
-def _fall(before: list[float], after: list[float], factor: float) -> float | None:
+def _detect_drop(before: list[float], after: list[float], factor: float) -> float | None:
     return min(before) if min(before) > max(after) * factor else None
 
 
@@ -105,13 +105,13 @@ class Past:
         """Return the earlier and current readings. read: returns the reading at a Unix time."""
         if self._readings is None:
             new = {f"{now - age:.0f}": read(now - age) for age in _LOOK_BACK_SECONDS}
-            kept = self._remember(lambda before: _thinned(before | new, now))
+            kept = self._remember(lambda before: _downsample(before | new, now))
             self._readings = {float(time): reading for time, reading in (kept | new).items() if reading}
         earlier = {now - time: self._readings[time] for time in sorted(self._readings) if time < now}
         return History(earlier, read(now))
 
 
-def _thinned(readings: dict[str, Reading], now: float) -> dict[str, Reading]:
+def _downsample(readings: dict[str, Reading], now: float) -> dict[str, Reading]:
     """Keep one reading per hour, so that frequent runs need no extra space."""
     times = sorted(int(time) for time, reading in readings.items() if reading and time.isdigit())
     hourly = {time // HOUR: time for time in times if 0 <= now - time < _KEPT_SECONDS}

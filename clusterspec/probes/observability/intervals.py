@@ -31,7 +31,9 @@ class Week:
         declared = (*parts(configuration, "time_intervals"), *parts(configuration, "mute_time_intervals"))
         return {
             interval["name"]: frozenset(
-                minute for period in parts(interval, "time_intervals") for minute in self._of(period)
+                minute
+                for period in parts(interval, "time_intervals")
+                for minute in self._list_minutes(period)
             )
             for interval in declared
         }
@@ -44,15 +46,15 @@ class Week:
         length = f"{len(minutes) / 60:.3g} hours" if len(minutes) > 60 else f"{len(minutes)} minutes"  # noqa: PLR2004
         return f"for {length} of the next week, first {first}"
 
-    def _of(self, period: JsonObject) -> list[int]:
-        zone = _zone(period.get("location"))
+    def _list_minutes(self, period: JsonObject) -> list[int]:
+        zone = _load_time_zone(period.get("location"))
         return [minute for minute in WEEK_MINUTES if _contains(period, self._time(minute, zone))]
 
     def _time(self, minute: int, zone: tzinfo) -> datetime:
         return datetime.fromtimestamp(self.start + 60 * minute, zone)
 
 
-def _zone(location: str | None) -> tzinfo:
+def _load_time_zone(location: str | None) -> tzinfo:
     """`Local` is the zone of Alertmanager's container, which is UTC unless somebody has set it."""
     try:
         return UTC if location in {None, "Local"} else ZoneInfo(str(location))
@@ -69,15 +71,17 @@ def _contains(period: JsonObject, time: datetime) -> bool:
     last_day = calendar.monthrange(time.year, time.month)[1]
     values = {"weekdays": time.isoweekday() % 7, "days_of_month": time.day}
     values |= {"months": time.month, "years": time.year}
-    return all(_within(value, period[key], last_day) for key, value in values.items() if period.get(key))
+    return all(
+        _is_in_ranges(value, period[key], last_day) for key, value in values.items() if period.get(key)
+    )
 
 
-def _within(value: int, ranges: Iterable[object], last_day: int) -> bool:
+def _is_in_ranges(value: int, ranges: Iterable[object], last_day: int) -> bool:
     """Return whether a value is in a range such as "monday:friday", "3" or "-3:-1" (a month's last days)."""
 
     def number(text: str) -> int:
-        written = _WEEKDAYS.index(text) if text in _WEEKDAYS else int(text)
-        return written if written >= 0 else last_day + written + 1
+        index = _WEEKDAYS.index(text) if text in _WEEKDAYS else int(text)
+        return index if index >= 0 else last_day + index + 1
 
-    ends = (str(text).split(":") for text in ranges)
-    return any(number(pair[0]) <= value <= number(pair[-1]) for pair in ends)
+    bounds = (str(text).split(":") for text in ranges)
+    return any(number(pair[0]) <= value <= number(pair[-1]) for pair in bounds)

@@ -91,33 +91,37 @@ class Loki:
 
     def lines(self, question: Question) -> list[Line]:
         """See `Store.lines`. A page begins at the time of the last line, which more lines may have."""
-        found, size, start = list[Line](), min(_PAGE, question.most), int(question.start * _NANO)
-        while len(found) < question.most:
-            page, size = self._page(question, start, size)
-            known = Counter(_key(one) for one in found[-size:] if one.at == start)
-            found += _without(page, known)
+        lines, size, start = list[Line](), min(_PAGE, question.most), int(question.start * _NANO)
+        while len(lines) < question.most:
+            page, size = self._fetch_page(question, start, size)
+            known = Counter(_key(line) for line in lines[-size:] if line.at == start)
+            lines += _skip_known(page, known)
             if len(page) < size:
                 break
-            if page[-1].at == start and len(found) < question.most:
-                why = f"{size} lines have the same time, which is Loki's limit for one response"
-                raise CannotObserve("all lines", self.server.vantage.name, why)
+            if page[-1].at == start and len(lines) < question.most:
+                reason = f"{size} lines have the same time, which is Loki's limit for one response"
+                raise CannotObserve("all lines", self.server.vantage.name, reason)
             start = page[-1].at
-        return found[: question.most]
+        return lines[: question.most]
 
-    def _page(self, question: Question, start: int, size: int) -> tuple[list[Line], int]:
+    def _fetch_page(self, question: Question, start: int, size: int) -> tuple[list[Line], int]:
         """Return a page, and the size that the server allows."""
         labels = question.labels.items()
         selector = ",".join(
-            f'{key}=~".+"' if value is None else f"{key}={_quoted(value)}" for key, value in labels
+            f'{key}=~".+"' if value is None else f"{key}={_quote(value)}" for key, value in labels
         )
-        query = f"{{{selector}}}" + (f" |= {_quoted(question.text)}" if question.text else "")
+        query = f"{{{selector}}}" + (f" |= {_quote(question.text)}" if question.text else "")
         end = int(question.end * _NANO)
         reply = self.server.ask(_RANGE, query=query, start=start, end=end, limit=size, direction="forward")
         if reply.status == 400 and (limit := _LIMIT.search(reply.text)) and int(limit[1]) < size:  # noqa: PLR2004
-            return self._page(question, start, int(limit[1]))
+            return self._fetch_page(question, start, int(limit[1]))
         streams = parts(self.server.parsed(_RANGE, reply), "data", "result")
-        found = (Line(int(entry[0]), entry[1], one["stream"]) for one in streams for entry in one["values"])
-        return sorted(found, key=lambda one: one.at), size
+        lines = (
+            Line(int(entry[0]), entry[1], stream["stream"])
+            for stream in streams
+            for entry in stream["values"]
+        )
+        return sorted(lines, key=lambda line: line.at), size
 
     def values(self, label: str, start: float, end: float) -> frozenset[str]:
         """See `Store.values`. The index may also have values from around the window."""
@@ -130,40 +134,40 @@ class Loki:
         """See `Store.counts`."""
         lines = f'count_over_time({{{labels[0]}=~".+"}}[{end - start:.0f}s])'
         query = f"sum by ({', '.join(labels)}) ({lines})"
-        found = self.server.json("/loki/api/v1/query", query=query, time=int(end * _NANO))
+        response = self.server.json("/loki/api/v1/query", query=query, time=int(end * _NANO))
         return {
             tuple(series["metric"].get(label, "") for label in labels): float(series["value"][1])
-            for series in parts(found, "data", "result")
+            for series in parts(response, "data", "result")
         }
 
     def retention(self) -> float | None:
         """See `Store.retention`: the shortest of its limits. Those of single tenants and streams are not read."""
-        return self._shortest(only_deleting=False)
+        return self._get_shortest_retention(only_deleting=False)
 
     def deletes_after(self) -> float | None:
         """Return after how many seconds it deletes lines; None: never, although a limit of queries may hide them."""
-        return self._shortest(only_deleting=True)
+        return self._get_shortest_retention(only_deleting=True)
 
-    def _shortest(self, *, only_deleting: bool) -> float | None:
-        found = loaded(self.server.text("/config"))
-        limits, tables = part(found, "limits_config"), part(found, "table_manager")
+    def _get_shortest_retention(self, *, only_deleting: bool) -> float | None:
+        config = loaded(self.server.text("/config"))
+        limits, tables = part(config, "limits_config"), part(config, "table_manager")
         # The target "all" runs no table manager, whatever is configured for one. Beside other targets, a pod may.
-        targets = str(found.get("target", "")).split(",")
+        targets = str(config.get("target", "")).split(",")
         managed = "all" not in targets or "table-manager" in targets
         deleting = (
-            part(found, "compactor").get("retention_enabled") and limits.get("retention_period"),
+            part(config, "compactor").get("retention_enabled") and limits.get("retention_period"),
             managed and tables.get("retention_deletes_enabled") and tables.get("retention_period"),
         )
         hiding = (
             limits.get("max_query_lookback"),
-            part(found, "chunk_store_config").get("max_look_back_period"),
+            part(config, "chunk_store_config").get("max_look_back_period"),
         )
         periods = deleting if only_deleting else (*deleting, *hiding)
         return min((seconds(period) for period in periods if seconds(period)), default=None)
 
     def dropped(self) -> Mapping[str, float]:
         """See `Store.dropped`."""
-        return _by_reason(self.server, "loki_discarded_samples_total")
+        return _sum_by_reason(self.server, "loki_discarded_samples_total")
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,35 +179,39 @@ class VictoriaLogs:
     def lines(self, question: Question) -> list[Line]:
         """See `Store.lines`."""
         filters = [
-            _window(question.start, question.end),
+            _format_window(question.start, question.end),
             *(
-                f"{_quoted(key)}:{'*' if value is None else f'={_quoted(value)}'}"
+                f"{_quote(key)}:{'*' if value is None else f'={_quote(value)}'}"
                 for key, value in question.labels.items()
             ),
             # A phrase would match whole words only.
-            *([f"_msg:~{_quoted(re.escape(question.text))}"] if question.text else ()),
+            *([f"_msg:~{_quote(re.escape(question.text))}"] if question.text else ()),
         ]
         path = "/select/logsql/query"
         reply = self.server.ask(path, query=f"{' '.join(filters)} | limit {question.most}")
         try:
             # Not splitlines, which also splits at characters that JSON does not escape.
             rows = [json.loads(row) for row in reply.text.split("\n") if row]
-            found = [Line(_nanoseconds(row.pop("_time")), row.pop("_msg", ""), row) for row in rows]
+            lines = [Line(_parse_nanoseconds(row.pop("_time")), row.pop("_msg", ""), row) for row in rows]
         except (ValueError, KeyError):
             raise self.server.unusable(path, reply) from None
         if reply.status != 200:  # noqa: PLR2004
             raise self.server.unusable(path, reply)
-        return sorted(found, key=lambda one: one.at)
+        return sorted(lines, key=lambda line: line.at)
 
     def values(self, label: str, start: float, end: float) -> frozenset[str]:
         """See `Store.values`."""
-        found = self.server.json("/select/logsql/field_values", query=_window(start, end), field=label)
-        return frozenset(one["value"] for one in parts(found, "values"))
+        response = self.server.json(
+            "/select/logsql/field_values", query=_format_window(start, end), field=label
+        )
+        return frozenset(entry["value"] for entry in parts(response, "values"))
 
     def counts(self, labels: Sequence[str], start: float, end: float) -> Mapping[tuple[str, ...], float]:
         """See `Store.counts`."""
-        path, by = "/select/logsql/query", ", ".join(map(_quoted, labels))
-        reply = self.server.ask(path, query=f"{_window(start, end)} | stats by ({by}) count() as lines")
+        path, by = "/select/logsql/query", ", ".join(map(_quote, labels))
+        reply = self.server.ask(
+            path, query=f"{_format_window(start, end)} | stats by ({by}) count() as lines"
+        )
         if reply.status != 200:  # noqa: PLR2004
             raise self.server.unusable(path, reply)
         try:
@@ -219,24 +227,29 @@ class VictoriaLogs:
 
     def flags(self) -> Mapping[str, str]:
         """Return the values of its command-line flags."""
-        return {one.labels["name"]: one.labels["value"] for one in self.server.metrics().get("flag", ())}
+        return {
+            sample.labels["name"]: sample.labels["value"] for sample in self.server.metrics().get("flag", ())
+        }
 
     def dropped(self) -> Mapping[str, float]:
         """See `Store.dropped`."""
-        return _by_reason(self.server, "vl_rows_dropped_total")
+        return _sum_by_reason(self.server, "vl_rows_dropped_total")
 
 
-def _by_reason(server: Server, metric: str) -> dict[str, float]:
-    found = server.metrics().get(metric, [])
-    reasons = {one.labels.get("reason", "") for one in found}
-    return {why: total(one for one in found if one.labels.get("reason", "") == why) for why in reasons}
+def _sum_by_reason(server: Server, metric: str) -> dict[str, float]:
+    samples = server.metrics().get(metric, [])
+    reasons = {sample.labels.get("reason", "") for sample in samples}
+    return {
+        reason: total(sample for sample in samples if sample.labels.get("reason", "") == reason)
+        for reason in reasons
+    }
 
 
 def _key(line: Line) -> tuple[object, ...]:
     return line.at, line.text, *sorted(line.labels.items())
 
 
-def _without(page: list[Line], known: Counter[tuple[object, ...]]) -> Iterator[Line]:
+def _skip_known(page: list[Line], known: Counter[tuple[object, ...]]) -> Iterator[Line]:
     for line in page:
         if known and known[key := _key(line)] > 0:
             known[key] -= 1
@@ -244,15 +257,17 @@ def _without(page: list[Line], known: Counter[tuple[object, ...]]) -> Iterator[L
             yield line
 
 
-def _quoted(text: str) -> str:
+def _quote(text: str) -> str:
     return json.dumps(text, ensure_ascii=False)
 
 
-def _window(start: float, end: float) -> str:
-    first, last = (f"{datetime.fromtimestamp(each, UTC):%Y-%m-%dT%H:%M:%S.%fZ}" for each in (start, end))
+def _format_window(start: float, end: float) -> str:
+    first, last = (
+        f"{datetime.fromtimestamp(timestamp, UTC):%Y-%m-%dT%H:%M:%S.%fZ}" for timestamp in (start, end)
+    )
     return f"_time:[{first}, {last})"
 
 
-def _nanoseconds(text: str) -> int:
+def _parse_nanoseconds(text: str) -> int:
     whole, _, fraction = text.removesuffix("Z").partition(".")
     return int(unix(f"{whole}Z")) * _NANO + int(fraction.ljust(9, "0"))

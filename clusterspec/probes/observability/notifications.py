@@ -38,19 +38,21 @@ def is_counted(metrics: Server) -> bool:
 
 def failing(metrics: Server, alerts: Ref, now: float) -> Iterator[Finding]:
     """Yield each integration whose last request has failed, or of which requests keep failing while others pass."""
-    failures = _rises(metrics, _FAILED, now)
-    successes = _rises(metrics, f"{_TRIED} - {_FAILED}", now) if failures else {}
+    failures = _find_increases(metrics, _FAILED, now)
+    successes = _find_increases(metrics, f"{_TRIED} - {_FAILED}", now) if failures else {}
     for integration, times in sorted(failures.items()):
         if max(successes.get(integration, [0.0])) < times[-1]:
-            said = f"its last notification by {integration} failed {span(max(1, round(now - times[-1])))} ago"
-        elif _goes_on(times, now):
-            said = f"notifications by {integration} fail again and again, while others pass"
+            message = (
+                f"its last notification by {integration} failed {span(max(1, round(now - times[-1])))} ago"
+            )
+        elif _is_recurring(times, now):
+            message = f"notifications by {integration} fail again and again, while others pass"
         else:
             continue
-        yield Finding.of(NOT_DELIVERED, alerts, said)
+        yield Finding.of(NOT_DELIVERED, alerts, message)
 
 
-def _goes_on(times: Sequence[float], now: float) -> bool:
+def _is_recurring(times: Sequence[float], now: float) -> bool:
     gap = max((later - earlier for earlier, later in pairwise(times[-_REPEATED:])), default=0.0)
     return (
         len(times) >= _REPEATED
@@ -59,19 +61,19 @@ def _goes_on(times: Sequence[float], now: float) -> bool:
     )
 
 
-def _rises(metrics: Server, counter: str, now: float) -> dict[str, list[float]]:
+def _find_increases(metrics: Server, counter: str, now: float) -> dict[str, list[float]]:
     """Return the Unix times at which a counter of any replica rose, by integration."""
     # Most integrations are never used, so zeros are left out.
-    used = f"({counter}) > 0"
-    answer = metrics.json(
-        "/api/v1/query_range", query=used, start=now - _WINDOW_SECONDS, end=now, step=_STEP_SECONDS
+    expression = f"({counter}) > 0"
+    response = metrics.json(
+        "/api/v1/query_range", query=expression, start=now - _WINDOW_SECONDS, end=now, step=_STEP_SECONDS
     )
-    found = dict[str, set[float]]()
-    for series in parts(answer, "data", "result"):
+    increase_times = dict[str, set[float]]()
+    for series in parts(response, "data", "result"):
         values = series["values"]
         is_new = values[0][0] > now - _WINDOW_SECONDS + _STEP_SECONDS
         for (_, before), (time, after) in pairwise([(0.0, "0"), *values] if is_new else values):
             # A counter that decreased was reset by a restart.
             if after != before:
-                found.setdefault(series["metric"].get("integration", ""), set()).add(time)
-    return {integration: sorted(times) for integration, times in found.items()}
+                increase_times.setdefault(series["metric"].get("integration", ""), set()).add(time)
+    return {integration: sorted(times) for integration, times in increase_times.items()}

@@ -34,7 +34,8 @@ NO_TARGET = Rule(
 SELECTS_NOTHING = Rule(
     "SelectsNothing",
     summary="A scrape pool has no target.",
-    remediation="Compare the monitor's selector, namespaces and port name with the Service or pod, and check that the pod is running.",
+    remediation="Compare the monitor's selector, namespaces and port name with the Service or pod, and check that "
+    "the pod is running.",
     failing="A ServiceMonitor names a port that its Service lacks.",
     harmless="The pool's only target is down.",
 )
@@ -104,7 +105,7 @@ class Target:
     @property
     def monitor(self) -> Ref:
         """The monitor or scrape job that declares the target."""
-        return _monitor(self.pool)
+        return _parse_monitor(self.pool)
 
     def is_on(self, node: str, address: str) -> bool:
         """Return whether it is on the node with this name and address."""
@@ -117,14 +118,16 @@ class Target:
             TARGET_DOWN,
             Ref("Target", "", f"{self.job}/{self.pod or self.node or urlsplit(self.url).netloc}"),
             f"{self.url}{self.node and f' on {self.node}'}: {self.error or 'not scraped yet'}",
-            remediation=f"Make the target serve metrics at this address, or correct {_monitor(self.pool)}.",
+            remediation=f"Make the target serve metrics at this address, or correct {_parse_monitor(self.pool)}.",
         )
 
 
 def query(server: Server, expression: str, at: float | None = None) -> list[Sample]:
     """Return the result of an expression that gives a vector. at: Unix time; by default the server's now."""
-    found = server.json("/api/v1/query", query=expression, **({} if at is None else {"time": at}))
-    return [Sample(one["metric"], float(one["value"][1])) for one in parts(found, "data", "result")]
+    response = server.json("/api/v1/query", query=expression, **({} if at is None else {"time": at}))
+    return [
+        Sample(series["metric"], float(series["value"][1])) for series in parts(response, "data", "result")
+    ]
 
 
 def configuration(server: Server) -> JsonObject:
@@ -134,80 +137,86 @@ def configuration(server: Server) -> JsonObject:
 
 def targets(server: Server) -> tuple[Target, ...]:
     """Return the active targets outside the scenarios' namespaces."""
-    found = parts(server.json("/api/v1/targets", state="active"), "data", "activeTargets")
-    labelled = ((one, part(one, "discoveredLabels") | part(one, "labels")) for one in found)
+    active_targets = parts(server.json("/api/v1/targets", state="active"), "data", "activeTargets")
+    labelled = (
+        (target, part(target, "discoveredLabels") | part(target, "labels")) for target in active_targets
+    )
     return tuple(
         Target(
-            one["scrapePool"],
+            target["scrapePool"],
             labels.get("job", ""),
-            one["scrapeUrl"].partition("?")[0],
-            one["health"],
-            one.get("lastError", ""),
+            target["scrapeUrl"].partition("?")[0],
+            target["health"],
+            target.get("lastError", ""),
             next((labels[key] for key in _NODE if labels.get(key)), ""),
             labels.get("__meta_kubernetes_pod_name", ""),
-            seconds(one.get("scrapeInterval", "1m")),
-            part(one, "labels"),
+            seconds(target.get("scrapeInterval", "1m")),
+            part(target, "labels"),
         )
-        for one, labels in labelled
+        for target, labels in labelled
         if not SCENARIOS.fullmatch(labels.get("__meta_kubernetes_namespace", ""))
     )
 
 
 def down(server: Server) -> Iterator[Finding]:
     """Yield a finding for each target that is down, or if there are no targets."""
-    found = targets(server)
-    if not found:
-        yield _without_targets(server)
-    yield from (one.down for one in found if one.health != "up")
+    active_targets = targets(server)
+    if not active_targets:
+        yield _report_no_targets(server)
+    yield from (target.down for target in active_targets if target.health != "up")
 
 
 def unexported(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) -> Iterator[Finding]:
     """Yield where a job has no target on a node, or one that is down. nodes: the address of each, by name."""
-    found = targets(server)
+    active_targets = targets(server)
     for job in jobs:
         for node, address in nodes.items():
-            own = [one for one in found if one.job == job and one.is_on(node, address)]
-            yield from (one.down for one in own if one.health != "up")
-            if not own:
+            node_targets = [
+                target for target in active_targets if target.job == job and target.is_on(node, address)
+            ]
+            yield from (target.down for target in node_targets if target.health != "up")
+            if not node_targets:
                 yield Finding.of(NO_TARGET, Ref("Node", "", node), f"the job {job} has no target on it")
 
 
 def monitors(api: Api) -> tuple[Ref, ...]:
     """Return the ServiceMonitors and PodMonitors of the cluster."""
     return tuple(
-        Ref(kind, one["metadata"]["namespace"], one["metadata"]["name"])
+        Ref(kind, monitor["metadata"]["namespace"], monitor["metadata"]["name"])
         for kind in ("ServiceMonitor", "PodMonitor")
-        for one in custom(api, OPERATOR, f"{kind.lower()}s")
+        for monitor in custom(api, OPERATOR, f"{kind.lower()}s")
     )
 
 
 def idle(server: Server, declared: Collection[Ref]) -> Iterator[Finding]:
     """Yield each scrape pool without a target, and each of these monitors of which Prometheus knows nothing."""
-    pools = [str(one["job_name"]) for one in parts(configuration(server), "scrape_configs")]
-    used = {one.pool for one in targets(server)}
+    pools = [str(config["job_name"]) for config in parts(configuration(server), "scrape_configs")]
+    used = {target.pool for target in targets(server)}
     if not pools:
-        yield _without_targets(server)
+        yield _report_no_targets(server)
     for pool in pools:
         if pool not in used and not any(map(SCENARIOS.fullmatch, pool.split("/"))):
-            yield Finding.of(SELECTS_NOTHING, _monitor(pool), f"the scrape pool {pool} has no target")
-    for monitor in sorted(set(declared) - set(map(_monitor, pools)), key=str):
+            yield Finding.of(SELECTS_NOTHING, _parse_monitor(pool), f"the scrape pool {pool} has no target")
+    for monitor in sorted(set(declared) - set(map(_parse_monitor, pools)), key=str):
         yield Finding.of(NOT_LOADED, monitor, f"{server.object} has no scrape pool for it")
 
 
 def stale(server: Server) -> Iterator[Finding]:
     """Yield each job whose newest sample is overdue."""
-    found = query(server, "time() - max by (job) (timestamp(up))")
-    ages = {one.labels.get("job", ""): one.value for one in found}
-    intervals = {one.job: one.interval for one in sorted(targets(server), key=lambda one: one.interval)}
+    samples = query(server, "time() - max by (job) (timestamp(up))")
+    ages = {sample.labels.get("job", ""): sample.value for sample in samples}
+    intervals = {
+        target.job: target.interval for target in sorted(targets(server), key=lambda target: target.interval)
+    }
     if not intervals:
-        yield _without_targets(server)
+        yield _report_no_targets(server)
     # A query sees only so far back, so a job that is scraped less often is mostly absent.
     lookback = seconds(part(server.json("/api/v1/status/flags"), "data").get("query.lookback-delta", "5m"))
-    often = {job: interval for job, interval in intervals.items() if interval < lookback}
-    for job, interval in sorted(often.items()):
+    frequent_jobs = {job: interval for job, interval in intervals.items() if interval < lookback}
+    for job, interval in sorted(frequent_jobs.items()):
         if job not in ages or ages[job] > overdue(interval):
-            said = f"is {span(ages[job])} old" if job in ages else f"is not from the last {span(lookback)}"
-            message = f"the newest sample of the job {job} {said}; it is scraped every {span(interval)}"
+            age = f"is {span(ages[job])} old" if job in ages else f"is not from the last {span(lookback)}"
+            message = f"the newest sample of the job {job} {age}; it is scraped every {span(interval)}"
             yield Finding.of(STALE_SAMPLES, server.object, message)
 
 
@@ -220,21 +229,24 @@ def not_reloaded(server: Server) -> Iterator[Finding]:
     """Yield a finding if the last reload of the configuration failed."""
     state = part(server.json("/api/v1/status/runtimeinfo"), "data")
     if state.get("reloadConfigSuccess") is not True:
-        said = f"Prometheus still runs the configuration loaded at {state.get('lastConfigTime')} and would fail to restart"
+        message = (
+            f"Prometheus still runs the configuration loaded at {state.get('lastConfigTime')} and would "
+            "fail to restart"
+        )
         yield Finding.of(
             CONFIGURATION_REJECTED,
             server.object,
-            said,
+            message,
             remediation="Correct the file and line shown in the Prometheus log.",
         )
 
 
-def _without_targets(server: Server) -> Finding:
+def _report_no_targets(server: Server) -> Finding:
     advice = "Check its scrape configuration, and that its service account may list pods and endpoints."
     return Finding.of(NO_TARGET, server.object, "it scrapes nothing", remediation=advice)
 
 
-def _monitor(pool: str) -> Ref:
+def _parse_monitor(pool: str) -> Ref:
     kind, *place = pool.split("/")
     if kind not in _MONITORS or not place:
         return Ref("ScrapeJob", "", pool)

@@ -34,14 +34,14 @@ def relabelled(labels: Mapping[str, str], steps: Iterable[JsonObject]) -> dict[s
     """Apply steps from the running Prometheus configuration to the labels. Raises CannotObserve."""
     present = dict(labels)
     for position, step in enumerate(steps, start=1):
-        following = _applied(step, present)
+        following = _apply_step(step, present)
         if following is None:
             return Dropped(step, position)
         present = {name: value for name, value in following.items() if value}
     return present
 
 
-def _applied(step: JsonObject, labels: dict[str, str]) -> dict[str, str] | None:
+def _apply_step(step: JsonObject, labels: dict[str, str]) -> dict[str, str] | None:
     action, target = step.get("action", "replace"), step.get("target_label", "")
     sources = (labels.get(label, "") for label in step.get("source_labels") or ())
     value = str(step.get("separator", ";")).join(sources)
@@ -52,20 +52,25 @@ def _applied(step: JsonObject, labels: dict[str, str]) -> dict[str, str] | None:
     drops = {"drop": bool(match), "keep": not match, "dropequal": is_equal, "keepequal": not is_equal}
     if action in drops:
         return None if drops[action] else labels
-    named = {name: found for name in labels if (found := pattern.fullmatch(name))}
+    name_matches = {name: name_match for name in labels if (name_match := pattern.fullmatch(name))}
     if action in {"labeldrop", "labelkeep"}:
-        return {name: labels[name] for name in labels if (name in named) is (action == "labelkeep")}
+        return {name: labels[name] for name in labels if (name in name_matches) is (action == "labelkeep")}
     if action == "labelmap":
-        return labels | {_expanded(found, replacement): labels[name] for name, found in named.items()}
+        return labels | {
+            _expand_template(name_match, replacement): labels[name]
+            for name, name_match in name_matches.items()
+        }
     if action == "replace":
-        return labels | ({_expanded(match, target): _expanded(match, replacement)} if match else {})
+        return labels | (
+            {_expand_template(match, target): _expand_template(match, replacement)} if match else {}
+        )
     if action == "hashmod":
         digest = hashlib.md5(value.encode(), usedforsecurity=False).digest()
         return labels | {target: str(int.from_bytes(digest[8:]) % step["modulus"])}
     return labels | {target: value.upper() if action == "uppercase" else value.lower()}
 
 
-def _expanded(match: re.Match[str], template: str) -> str:
+def _expand_template(match: re.Match[str], template: str) -> str:
     """Fill in `$1` and `${name}` as Go does: a group that does not exist is empty."""
     groups = {str(number): text for number, text in enumerate((match[0], *match.groups()))}
     groups |= match.groupdict()

@@ -76,8 +76,8 @@ class Usage:
 
     def __str__(self) -> str:
         bounds = {"limit": self.limit, "volume": self.volume}
-        said = "".join(f", {name} {size(value)}" for name, value in bounds.items() if value is not None)
-        return f"{self.object} holds {size(self.held)}, and grows by {size(self.growth * DAY)} a day{said}"
+        limits = "".join(f", {name} {size(value)}" for name, value in bounds.items() if value is not None)
+        return f"{self.object} holds {size(self.held)}, and grows by {size(self.growth * DAY)} a day{limits}"
 
 
 def oldest(server: Server, age: float, now: float) -> float:
@@ -87,35 +87,35 @@ def oldest(server: Server, age: float, now: float) -> float:
 
 def metrics_lost(server: Server, promised: float, now: float) -> Iterator[Finding]:
     """Yield findings if Prometheus' retention or oldest sample falls short of `promised` seconds."""
-    yield from _shorter(server, _metrics_retention(server), promised)
+    yield from _check_retention(server, _metrics_retention(server), promised)
     at = oldest(server, promised, now)
     if not prometheus.query(server, "count(count_over_time(up[1d]))", at):
-        yield _lost(server, "sample", now - at, now)
+        yield _report_lost_data(server, "sample", now - at, now)
 
 
 def logs_lost(store: Store, label: str, promised: float, now: float) -> Iterator[Finding]:
     """Yield findings if log retention is under `promised` seconds, or old or overnight lines are missing."""
-    yield from _shorter(store.server, store.retention(), promised)
+    yield from _check_retention(store.server, store.retention(), promised)
     for age in sorted({min(DAY / 2 + HOUR, promised), promised}):
         at = oldest(store.server, age, now)
         if not store.lines(Question({label: None}, at - DAY, at, most=1)):
-            yield _lost(store.server, "line", now - at, now)
+            yield _report_lost_data(store.server, "line", now - at, now)
             return
 
 
 def _metrics_retention(server: Server) -> float | None:
     """Return the retention in seconds. Prometheus reports "1w", "15GiB" or "1w or 15GiB"."""
-    said = str(part(server.json("/api/v1/status/runtimeinfo"), "data").get("storageRetention", ""))
-    return seconds(" ".join(word for word in said.split() if not word.endswith("B"))) or None
+    setting = str(part(server.json("/api/v1/status/runtimeinfo"), "data").get("storageRetention", ""))
+    return seconds(" ".join(word for word in setting.split() if not word.endswith("B"))) or None
 
 
-def _shorter(server: Server, kept: float | None, promised: float) -> Iterator[Finding]:
+def _check_retention(server: Server, kept: float | None, promised: float) -> Iterator[Finding]:
     if kept is not None and kept < promised:
-        said = f"retention is {span(kept)}; the inventory requires {span(promised)}"
-        yield Finding.of(RETENTION_SHORT, server.object, said)
+        message = f"retention is {span(kept)}; the inventory requires {span(promised)}"
+        yield Finding.of(RETENTION_SHORT, server.object, message)
 
 
-def _lost(server: Server, what: str, age: float, now: float) -> Finding:
+def _report_lost_data(server: Server, what: str, age: float, now: float) -> Finding:
     return Finding.of(
         HISTORY_LOST,
         server.object,
@@ -125,16 +125,16 @@ def _lost(server: Server, what: str, age: float, now: float) -> Finding:
 
 def of_metrics(server: Server, now: float) -> Usage:
     """Return Prometheus' disk usage. Until it has a few blocks, assume the minimum of one byte per sample."""
-    own = server.metrics()
+    server_metrics = server.metrics()
 
     def tsdb(name: str) -> float:
-        return total(own.get(f"prometheus_tsdb_{name}"))
+        return total(server_metrics.get(f"prometheus_tsdb_{name}"))
 
     blocks, covered = (
         tsdb("storage_blocks_bytes"),
         tsdb("head_min_time_seconds") - tsdb("lowest_timestamp_seconds"),
     )
-    running = max(now - total(own.get("process_start_time_seconds")), 60.0)
+    running = max(now - total(server_metrics.get("process_start_time_seconds")), 60.0)
     growth = blocks / covered if covered >= DAY / 4 else tsdb("head_samples_appended_total") / running
     working = tsdb("wal_storage_size_bytes") + tsdb("head_chunks_storage_size_bytes")
     limit = tsdb("retention_limit_bytes") or None
@@ -147,16 +147,16 @@ def of_logs(store: Store, metrics: Server | None, now: float) -> Usage | None:
     # Average over at least a day, because startup logs are not representative.
     age = max(min(now - server.created, kept or now), DAY)
     if isinstance(store, VictoriaLogs):
-        own = server.metrics()
-        held = total(own.get("vl_data_size_bytes"))
+        server_metrics = server.metrics()
+        held = total(server_metrics.get("vl_data_size_bytes"))
         return Usage(
             server.object,
             held,
             held / age,
             kept=kept,
-            limit=_bytes(store.flags().get("retention.maxDiskSpaceUsageBytes", "")) or None,
-            volume=held + total(own.get("vl_free_disk_space_bytes")),
-            refusing=bool(total(own.get("vl_storage_is_read_only"))),
+            limit=_parse_bytes(store.flags().get("retention.maxDiskSpaceUsageBytes", "")) or None,
+            volume=held + total(server_metrics.get("vl_free_disk_space_bytes")),
+            refusing=bool(total(server_metrics.get("vl_storage_is_read_only"))),
         )
     used = _volumes(metrics, server, "used")
     return None if used is None else Usage(server.object, used, used / age, kept=kept)
@@ -170,9 +170,9 @@ def on_volume(usage: Usage, api: Api, server: Server, metrics: Server | None) ->
     if usage.volume is not None or not server.claims:
         return usage
     path = f"/api/v1/namespaces/{server.namespace}/persistentvolumeclaims"
-    claims = [one for one in api.list("the PVCs", path) if one["metadata"]["name"] in server.claims]
+    claims = [pvc for pvc in api.list("the PVCs", path) if pvc["metadata"]["name"] in server.claims]
     return replace(
-        usage, volume=sum(_bytes(part(one, "status", "capacity").get("storage", "")) for one in claims)
+        usage, volume=sum(_parse_bytes(part(pvc, "status", "capacity").get("storage", "")) for pvc in claims)
     )
 
 
@@ -189,20 +189,22 @@ def cramped(usage: Usage, promised: float) -> Iterator[Finding]:
     if usage.refusing or (usage.volume is not None and usage.held >= usage.volume):
         yield Finding.of(STORE_FULL, usage.object, f"it accepts no more data, at {size(usage.held)}")
     elif usage.limit is not None and needs > usage.limit:
-        said = f"{span(promised)} need {size(needs)}, and it deletes what exceeds {size(usage.limit)}"
-        yield Finding.of(NO_ROOM, usage.object, said, remediation="Raise its size limit, or collect less.")
+        message = f"{span(promised)} need {size(needs)}, and it deletes what exceeds {size(usage.limit)}"
+        yield Finding.of(NO_ROOM, usage.object, message, remediation="Raise its size limit, or collect less.")
     elif usage.volume is not None and usage.kept is None and usage.limit is None and grows_to > usage.volume:
         left = span((usage.volume - usage.held) / usage.growth)
-        said = f"it deletes nothing, holds {size(usage.held)} of {size(usage.volume)}, and is full in {left}"
-        yield Finding.of(NO_ROOM, usage.object, said)
+        message = (
+            f"it deletes nothing, holds {size(usage.held)} of {size(usage.volume)}, and is full in {left}"
+        )
+        yield Finding.of(NO_ROOM, usage.object, message)
     elif usage.volume is not None and min(grows_to, usage.limit or grows_to) > usage.volume:
-        said = f"it grows to {size(min(grows_to, usage.limit or grows_to))}, and has room for {size(usage.volume)}"
-        yield Finding.of(NO_ROOM, usage.object, said)
+        message = f"it grows to {size(min(grows_to, usage.limit or grows_to))}, and has room for {size(usage.volume)}"
+        yield Finding.of(NO_ROOM, usage.object, message)
 
 
 def size(count: float) -> str:
     """Return bytes as text."""
-    power = next((each for each in (4, 3, 2) if count >= 1024**each), 1)
+    power = next((exponent for exponent in (4, 3, 2) if count >= 1024**exponent), 1)
     return f"{count / 1024**power:.1f} {' KMGT'[power]}iB"
 
 
@@ -210,13 +212,13 @@ def _volumes(metrics: Server | None, server: Server, which: str) -> float | None
     if metrics is None or not server.claims:
         return None
     selector = f'namespace="{server.namespace}",persistentvolumeclaim=~"{"|".join(server.claims)}"'
-    found = prometheus.query(
+    samples = prometheus.query(
         metrics, f"max by (persistentvolumeclaim) (kubelet_volume_stats_{which}_bytes{{{selector}}})"
     )
-    return total(found) if found else None
+    return total(samples) if samples else None
 
 
-def _bytes(text: str) -> float:
+def _parse_bytes(text: str) -> float:
     """Return a quantity of Kubernetes ("20Gi") or a size of VictoriaLogs ("20GiB"); 0 for anything else."""
     if (match := _SIZE.fullmatch(text)) is None:
         return 0.0

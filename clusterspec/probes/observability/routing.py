@@ -72,7 +72,7 @@ class Route:
 
 def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route, ...]:
     """Return the routes of an alert. configuration: as Alertmanager prints it."""
-    known = {item["name"]: _receiver(item) for item in parts(configuration, "receivers")}
+    known = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
     return tuple(
         Route(
             known[route["receiver"]],
@@ -80,7 +80,7 @@ def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route,
             tuple(route.get("active_time_intervals") or ()),
             route.get("group_wait", ""),
         )
-        for route in _routed(part(configuration, "route"), labels, {})
+        for route in _match_routes(part(configuration, "route"), labels, {})
     )
 
 
@@ -106,30 +106,30 @@ def possible_receivers(
 
     values: those that a label may have, "" for its absence. Any other label may have any value.
     """
-    known = {item["name"]: _receiver(item) for item in parts(configuration, "receivers")}
-    found: dict[Receiver, frozenset[str]] = {}
-    for name, labels in _possibly_routed(part(configuration, "route"), values, "", frozenset()):
-        found.setdefault(known[name], labels)
-    return found
+    known = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
+    reachable: dict[Receiver, frozenset[str]] = {}
+    for name, labels in _match_possible_routes(part(configuration, "route"), values, "", frozenset()):
+        reachable.setdefault(known[name], labels)
+    return reachable
 
 
-def _possibly_routed(
+def _match_possible_routes(
     route: JsonObject, values: Mapping[str, Collection[str]], inherited: str, depends_on: frozenset[str]
 ) -> Iterator[tuple[str, frozenset[str]]]:
     """As `_routed`, for a route that the alert has entered."""
-    own, is_taken = route.get("receiver") or inherited, False
+    receiver, is_taken = route.get("receiver") or inherited, False
     for child in parts(route, "routes"):
         outcomes = [(matcher.label, _outcomes(matcher, values)) for matcher in matchers(child)]
         if any(True not in possible for _, possible in outcomes):
             continue
         unsure = frozenset(label for label, possible in outcomes if False in possible)
-        yield from _possibly_routed(child, values, own, depends_on | unsure)
+        yield from _match_possible_routes(child, values, receiver, depends_on | unsure)
         if not unsure and not child.get("continue"):
             return
         is_taken = is_taken or not unsure
         depends_on |= unsure
     if not is_taken:
-        yield own, depends_on
+        yield receiver, depends_on
 
 
 def _outcomes(matcher: Matcher, values: Mapping[str, Collection[str]]) -> set[bool]:
@@ -138,28 +138,28 @@ def _outcomes(matcher: Matcher, values: Mapping[str, Collection[str]]) -> set[bo
     return {matcher.accepts("")} if "~" in matcher.operator and matcher.value == ".*" else {True, False}
 
 
-def _receiver(item: JsonObject) -> Receiver:
+def _parse_receiver(item: JsonObject) -> Receiver:
     kinds = {
         key.removesuffix("_configs"): item[key] for key in item if key.endswith("_configs") and item[key]
     }
-    resolves = any(one.get("send_resolved") for each in kinds.values() for one in each)
+    resolves = any(config.get("send_resolved") for configs in kinds.values() for config in configs)
     return Receiver(item["name"], frozenset(kinds), resolves)
 
 
-def _routed(route: JsonObject, labels: Mapping[str, str], parent: JsonObject) -> list[JsonObject]:
+def _match_routes(route: JsonObject, labels: Mapping[str, str], parent: JsonObject) -> list[JsonObject]:
     if not accept(matchers(route), labels):
         return []
     # Time intervals are not inherited.
     inherited = {
         key: parent[key] for key in ("receiver", "group_wait") if key in parent and not route.get(key)
     }
-    own, found = {**route, **inherited}, list[JsonObject]()
+    effective_route, matched_routes = {**route, **inherited}, list[JsonObject]()
     for child in parts(route, "routes"):
-        chosen = _routed(child, labels, own)
-        found += chosen
-        if chosen and not child.get("continue"):
+        child_routes = _match_routes(child, labels, effective_route)
+        matched_routes += child_routes
+        if child_routes and not child.get("continue"):
             break
-    return found or [own]
+    return matched_routes or [effective_route]
 
 
 def matchers(item: JsonObject, side: str = "") -> Iterator[Matcher]:

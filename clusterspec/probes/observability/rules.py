@@ -144,24 +144,24 @@ def firing(server: Server) -> tuple[Alert, ...]:
     """Return the alerts that fire."""
     return tuple(
         Alert(
-            one["labels"],
-            next(filter(None, map(part(one, "annotations").get, ("description", "summary"))), ""),
+            alert["labels"],
+            next(filter(None, map(part(alert, "annotations").get, ("description", "summary"))), ""),
         )
-        for one in parts(server.json("/api/v1/alerts"), "data", "alerts")
-        if one["state"] == "firing"
+        for alert in parts(server.json("/api/v1/alerts"), "data", "alerts")
+        if alert["state"] == "firing"
     )
 
 
 def critical(server: Server) -> Iterator[Finding]:
     """Yield a finding for each firing critical alert, or if there is no critical rule."""
-    for one in firing(server):
-        if one.labels.get("severity") == CRITICAL and not SCENARIOS.fullmatch(
-            one.labels.get("namespace", "")
+    for alert in firing(server):
+        if alert.labels.get("severity") == CRITICAL and not SCENARIOS.fullmatch(
+            alert.labels.get("namespace", "")
         ):
             yield Finding.of(
-                ALERT_FIRING, one.object, one.says or "this critical alert fires", reason=one.name
+                ALERT_FIRING, alert.object, alert.says or "this critical alert fires", reason=alert.name
             )
-    if not any(one.labels.get("severity") == CRITICAL for one in alerting(server)):
+    if not any(rule.labels.get("severity") == CRITICAL for rule in alerting(server)):
         yield without_critical_rule(server)
 
 
@@ -175,19 +175,23 @@ def without_critical_rule(server: Server) -> Finding:
 
 def declared(api: Api) -> list[JsonObject]:
     """Return the PrometheusRules that have a rule."""
-    found = custom(api, prometheus.OPERATOR, "prometheusrules")
-    return [one for one in found if any(parts(group, "rules") for group in parts(one, "spec", "groups"))]
+    resources = custom(api, prometheus.OPERATOR, "prometheusrules")
+    return [
+        resource
+        for resource in resources
+        if any(parts(group, "rules") for group in parts(resource, "spec", "groups"))
+    ]
 
 
 def failing(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
     """Yield the rules with an error, the groups that are overdue, and those PrometheusRules that are not loaded."""
-    found, now = groups(server), prometheus.query(server, "vector(time())")[0].value
-    if not found:
+    rule_groups, now = groups(server), prometheus.query(server, "vector(time())")[0].value
+    if not rule_groups:
         yield Finding.of(NO_RULE, server.object, "it has no rule")
-    for group in found:
-        yield from _of_group(group, now)
-    files = {PurePosixPath(group["file"]).stem for group in found}
-    for metadata in (one["metadata"] for one in objects):
+    for group in rule_groups:
+        yield from _check_group(group, now)
+    files = {PurePosixPath(group["file"]).stem for group in rule_groups}
+    for metadata in (resource["metadata"] for resource in objects):
         # Older operators leave out the UID.
         stem = f"{metadata['namespace']}-{metadata['name']}"
         if files.isdisjoint({stem, f"{stem}-{metadata['uid']}"}):
@@ -202,7 +206,7 @@ def failing(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
             )
 
 
-def _of_group(group: JsonObject, now: float) -> Iterator[Finding]:
+def _check_group(group: JsonObject, now: float) -> Iterator[Finding]:
     for rule in parts(group, "rules"):
         if rule["health"] == "err":
             advice = f"Correct its expression in {group['file']}."
@@ -215,6 +219,6 @@ def _of_group(group: JsonObject, now: float) -> Iterator[Finding]:
     # A group that was never evaluated has the year 1, also in the first interval after a start.
     last = max(unix(group["lastEvaluation"]), 0) if group["lastEvaluation"] > "1970" else 0
     if now - last > prometheus.overdue(group["interval"]):
-        said = f"was last evaluated {span(now - last)} ago" if last else "has not been evaluated"
-        message = f"it {said}; its interval is {span(group['interval'])}"
+        state = f"was last evaluated {span(now - last)} ago" if last else "has not been evaluated"
+        message = f"it {state}; its interval is {span(group['interval'])}"
         yield Finding.of(NOT_EVALUATED, Ref("RuleGroup", "", group["name"]), message)

@@ -48,12 +48,12 @@ OF_MACHINES = (
     "node_network_receive_bytes_total",
 )
 """The node-exporter metrics that every node dashboard reads."""
-_OF_CONTAINERS = ("container_cpu_usage_seconds_total", "container_memory_working_set_bytes")
-_OF_ANY_NODE_EXPORTER = "node_scrape_collector_success"
-_NAMING_A_NODE = ("instance", "node", "nodename", "kubernetes_node")
-_OF_ANY_PROGRAM = re.compile(r"up|ALERTS\w*|(scrape|process|go|rest_client|workqueue|grpc|http)_\w+")
+_CONTAINER_METRICS = ("container_cpu_usage_seconds_total", "container_memory_working_set_bytes")
+_NODE_EXPORTER_METRIC = "node_scrape_collector_success"
+_NODE_LABELS = ("instance", "node", "nodename", "kubernetes_node")
+_GENERIC_METRIC = re.compile(r"up|ALERTS\w*|(scrape|process|go|rest_client|workqueue|grpc|http)_\w+")
 _SUFFIX = re.compile(r"_(bucket|sum|count|total)$")
-_MOST_NAMED = 5
+_MAX_LISTED = 5
 
 
 def read(server: Server) -> dict[Selector, set[str]]:
@@ -64,27 +64,27 @@ def read(server: Server) -> dict[Selector, set[str]]:
             alerting.append(rule)
         else:
             recorded.setdefault(rule["name"], []).append(rule["query"])
-    found = dict[Selector, set[str]]()
+    readers = dict[Selector, set[str]]()
     for rule in alerting:
         expressions, followed = [rule["query"]], set[str]()
         while expressions:
             for selector in promql.selectors(expressions.pop()):
                 if selector.metric not in recorded:
-                    found.setdefault(selector, set()).add(rule["name"])
+                    readers.setdefault(selector, set()).add(rule["name"])
                 elif selector.metric not in followed:
                     followed.add(selector.metric)
                     expressions += recorded[selector.metric]
-    return found
+    return readers
 
 
 def offering(server: Server, metric: str) -> set[tuple[str, str]]:
     """Return job and instance of the targets that offer a metric. Prometheus notes that before it relabels."""
-    found = (
+    targets = (
         item["target"]
         for family in {metric, _SUFFIX.sub("", metric)}
         for item in parts(server.json("/api/v1/targets/metadata", metric=family), "data")
     )
-    return {(target.get("job", ""), target.get("instance", "")) for target in found}
+    return {(target.get("job", ""), target.get("instance", "")) for target in targets}
 
 
 def stored(
@@ -92,13 +92,13 @@ def stored(
 ) -> list[Mapping[str, str]]:
     """Return the values of these labels, and `__name__`, among the series of these metrics."""
     named = f"{{__name__=~{json.dumps('|'.join(sorted(metrics)))}}}"
-    counted = f"count by ({', '.join(('__name__', *by))}) ({named})"
-    return [sample.labels for sample in prometheus.query(server, counted, at)] if metrics else []
+    expression = f"count by ({', '.join(('__name__', *by))}) ({named})"
+    return [sample.labels for sample in prometheus.query(server, expression, at)] if metrics else []
 
 
 def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[str]) -> tuple[str, ...]:
     """Return the `usual` jobs that exist, plus the job that scrapes node-exporter on most nodes."""
-    targets, exporters = prometheus.targets(server), offering(server, _OF_ANY_NODE_EXPORTER)
+    targets, exporters = prometheus.targets(server), offering(server, _NODE_EXPORTER_METRIC)
     existing = [job for job in usual if any(target.job == job for target in targets)]
     exporting = Counter(
         target.job
@@ -122,63 +122,67 @@ def lacking_on_nodes(server: Server, nodes: Mapping[str, str], jobs: Collection[
     kept = prometheus.query(server, "sum by (job) (scrape_samples_post_metric_relabeling and up == 1)")
     empty = {sample.labels.get("job") for sample in kept if not sample.value}
     for job, monitor in {target.job: target.monitor for target in targets if target.job in empty}.items():
-        said = f"the targets of the job {job} are up, and no sample of theirs is stored"
-        yield Finding.of(SERIES_DROPPED, monitor, said)
-    exporters, present = offering(server, _OF_ANY_NODE_EXPORTER), stored(server, OF_MACHINES, _NAMING_A_NODE)
+        message = f"the targets of the job {job} are up, and no sample of theirs is stored"
+        yield Finding.of(SERIES_DROPPED, monitor, message)
+    exporters, present = offering(server, _NODE_EXPORTER_METRIC), stored(server, OF_MACHINES, _NODE_LABELS)
     lacking = dict[tuple[Ref, tuple[str, ...]], list[str]]()
     for target in (target for target in targets if target.identity in exporters and target.job not in empty):
         for node in (node for node, address in nodes.items() if target.is_on(node, address)):
             names = {target.labels.get("instance"), node, nodes[node]}
-            own = {labels["__name__"] for labels in present if not names.isdisjoint(labels.values())}
-            if absent := tuple(metric for metric in OF_MACHINES if metric not in own):
+            node_metrics = {labels["__name__"] for labels in present if not names.isdisjoint(labels.values())}
+            if absent := tuple(metric for metric in OF_MACHINES if metric not in node_metrics):
                 lacking.setdefault((target.monitor, absent), []).append(node)
     for (monitor, absent), names in lacking.items():
-        said = f"its targets are up, and Prometheus has no {', '.join(absent)} of {', '.join(names)}"
+        message = f"its targets are up, and Prometheus has no {', '.join(absent)} of {', '.join(names)}"
         if any(offering(server, metric) >= exporters for metric in absent):
-            yield Finding.of(SERIES_DROPPED, monitor, said)
+            yield Finding.of(SERIES_DROPPED, monitor, message)
         else:
-            yield Finding.of(SERIES_MISSING, monitor, said)
+            yield Finding.of(SERIES_MISSING, monitor, message)
 
 
 def unreadable(server: Server) -> Iterator[Finding]:
     """Yield findings for scraped metrics that alerts cannot read. Metrics that no target exposes are fine."""
     wanted, targets = read(server), prometheus.targets(server)
-    for metric in _OF_CONTAINERS:
+    for metric in _CONTAINER_METRICS:
         wanted.setdefault(Selector(metric), set())
     present = stored(server, {selector.metric for selector in wanted}, ("job", "instance"))
-    have = dict[str, set[tuple[str, str]]]()
+    stored_series = dict[str, set[tuple[str, str]]]()
     for labels in present:
-        have.setdefault(labels["__name__"], set()).add((labels.get("job", ""), labels.get("instance", "")))
+        stored_series.setdefault(labels["__name__"], set()).add(
+            (labels.get("job", ""), labels.get("instance", ""))
+        )
     for pool in parts(prometheus.configuration(server), "scrape_configs"):
-        if steps := _certain(parts(pool, "metric_relabel_configs")):
-            own = [target for target in targets if target.pool == pool["job_name"] and target.health == "up"]
-            yield from _dropped(server, own, steps, wanted, have)
-    yield from _under_another_job(wanted, have, targets)
+        if steps := _keep_predictable_steps(parts(pool, "metric_relabel_configs")):
+            pool_targets = [
+                target for target in targets if target.pool == pool["job_name"] and target.health == "up"
+            ]
+            yield from _find_dropped(server, pool_targets, steps, wanted, stored_series)
+    yield from _find_renamed_jobs(wanted, stored_series, targets)
 
 
-def _certain(steps: Iterable[JsonObject]) -> list[JsonObject]:
+def _keep_predictable_steps(steps: Iterable[JsonObject]) -> list[JsonObject]:
     """Return the steps, replacing any that depend on unknown sample labels with a no-op."""
-    known, found = {"__name__", "job", "instance", "node"}, list[JsonObject]()
+    known, predictable = {"__name__", "job", "instance", "node"}, list[JsonObject]()
     for step in steps:
         is_known = relabelling.read_by([step]) <= known
         (known.add if is_known else known.discard)(step.get("target_label", ""))
-        found.append(step if is_known else {"action": "keep"})
-    return found
+        predictable.append(step if is_known else {"action": "keep"})
+    return predictable
 
 
-def _dropped(
+def _find_dropped(
     server: Server,
     targets: Sequence[Target],
     steps: Sequence[JsonObject],
     wanted: Mapping[Selector, set[str]],
-    have: Mapping[str, set[tuple[str, str]]],
+    stored_series: Mapping[str, set[tuple[str, str]]],
 ) -> Iterator[Finding]:
     """A metric counts as dropped if a step drops it, the target offers it, and it is not stored."""
     sources, alike = sorted(relabelling.read_by(steps)), dict[tuple[str, ...], list[Target]]()
     for target in targets:
         alike.setdefault(tuple(target.labels.get(label, "") for label in sources), []).append(target)
     for selector, alerts in wanted.items():
-        metric, kept = selector.metric, have.get(selector.metric, set())
+        metric, kept = selector.metric, stored_series.get(selector.metric, set())
         # Where two jobs scrape one program, as on k3s, one of them is meant to drop the duplicates.
         jobs = {selector.job} if selector.job else {job for job, _ in kept}
         for group in alike.values():
@@ -192,43 +196,47 @@ def _dropped(
             if places := sorted(
                 {target.node or target.identity[1] for target in lacking if target.identity in offered}
             ):
-                readers = ", ".join(sorted(alerts)[:_MOST_NAMED]) or "dashboards"
-                said = (
-                    f"{result} drops {metric} of {', '.join(places[:_MOST_NAMED])}; it is read by {readers}"
+                readers = ", ".join(sorted(alerts)[:_MAX_LISTED]) or "dashboards"
+                message = (
+                    f"{result} drops {metric} of {', '.join(places[:_MAX_LISTED])}; it is read by {readers}"
                 )
                 advice = "Keep the metric in its metric_relabel_configs, or remove the rule that reads it."
                 # Histograms are often dropped on purpose, for their size.
                 yield Finding.of(
                     SERIES_DROPPED,
                     group[0].monitor,
-                    said,
+                    message,
                     remediation=advice,
                     level="warning" if metric.endswith("_bucket") else "problem",
                 )
 
 
-def _under_another_job(
-    wanted: Mapping[Selector, set[str]], have: Mapping[str, set[tuple[str, str]]], targets: Sequence[Target]
+def _find_renamed_jobs(
+    wanted: Mapping[Selector, set[str]],
+    stored_series: Mapping[str, set[tuple[str, str]]],
+    targets: Sequence[Target],
 ) -> Iterator[Finding]:
     """Yield each job that no rule names, and that has most of the metrics that rules seek in a job without targets."""
     named = {selector.job for selector in wanted if selector.job}
-    existing = {target.job for target in targets} | {job for series in have.values() for job, _ in series}
+    existing = {target.job for target in targets} | {
+        job for series in stored_series.values() for job, _ in series
+    }
     for job in sorted(named - existing):
         sought = [
             selector
             for selector in wanted
-            if selector.job == job and not _OF_ANY_PROGRAM.fullmatch(selector.metric)
+            if selector.job == job and not _GENERIC_METRIC.fullmatch(selector.metric)
         ]
         for other, monitor in {
             target.job: target.monitor for target in targets if target.job not in named
         }.items():
-            there = [
+            matching = [
                 selector
                 for selector in sought
-                if any(own == other for own, _ in have.get(selector.metric, ()))
+                if any(series_job == other for series_job, _ in stored_series.get(selector.metric, ()))
             ]
-            if 2 * len(there) > len(sought):
-                alerts = sorted({name for selector in there for name in wanted[selector]})
-                readers = ", ".join(alerts[:_MOST_NAMED])
-                said = f'its series have job="{other}", and rules read them with job="{job}": {readers}'
-                yield Finding.of(JOB_RENAMED, monitor, said)
+            if 2 * len(matching) > len(sought):
+                alerts = sorted({name for selector in matching for name in wanted[selector]})
+                readers = ", ".join(alerts[:_MAX_LISTED])
+                message = f'its series have job="{other}", and rules read them with job="{job}": {readers}'
+                yield Finding.of(JOB_RENAMED, monitor, message)

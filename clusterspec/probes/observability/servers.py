@@ -69,12 +69,12 @@ class Failed(Exception):
 
 def findings(look: Callable[[], Iterable[Finding]]) -> tuple[Finding, ...]:
     """Run a check and return its distinct findings. A server failure becomes the last finding."""
-    found = list[Finding]()
+    collected = list[Finding]()
     try:
-        found.extend(look())
+        collected.extend(look())
     except Failed as failed:
-        found.append(failed.finding)
-    return tuple(distinct(found))
+        collected.append(failed.finding)
+    return tuple(distinct(collected))
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,9 +112,11 @@ class Server:
             self.vantage, method, url, headers=headers, body=data, timeout=_TIMEOUT, server=server
         )
         if isinstance(reply, NetworkFailure):
-            said = tuple(self.vantage.errors[-1:]) if isinstance(self.vantage, Forwarded) else ()
+            evidence = tuple(self.vantage.errors[-1:]) if isinstance(self.vantage, Forwarded) else ()
             advice = "Read the log of its pod, and compare the port in the inventory."
-            raise Failed(Finding.of(UNANSWERED, self.object, f"{path}: {reply}", *said, remediation=advice))
+            raise Failed(
+                Finding.of(UNANSWERED, self.object, f"{path}: {reply}", *evidence, remediation=advice)
+            )
         return reply
 
     def text(self, path: str, /, **query: object) -> str:
@@ -134,16 +136,16 @@ class Server:
 
     def metrics(self) -> Mapping[str, list[Sample]]:
         """Return its own metrics by name."""
-        found = dict[str, list[Sample]]()
+        samples = dict[str, list[Sample]]()
         for name, labels, value in _SAMPLE.findall(self.text("/metrics")):
-            found.setdefault(name, []).append(Sample(dict(_LABEL.findall(labels)), float(value)))
-        return found
+            samples.setdefault(name, []).append(Sample(dict(_LABEL.findall(labels)), float(value)))
+        return samples
 
     def unusable(self, path: str, reply: http.Response) -> Failed:
         """Return the error for an unexpected response."""
-        said = f"{path}: HTTP {reply.status}: {' '.join(reply.text[:300].split())}"
+        message = f"{path}: HTTP {reply.status}: {' '.join(reply.text[:300].split())}"
         rule = UNANSWERED if reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR else REFUSED
-        return Failed(Finding.of(rule, self.object, said, remediation=REFUSED.remediation))
+        return Failed(Finding.of(rule, self.object, message, remediation=REFUSED.remediation))
 
     def _successful(self, path: str, reply: http.Response) -> http.Response:
         if reply.status != HTTPStatus.OK:
@@ -179,10 +181,16 @@ class Backend:
         """Return the servers in its ready pods. Raises `Failed` without any, and CannotObserve."""
         name, namespace = self.object, self.object.namespace
         service = self.found()
-        ports = [one for one in parts(service, "spec", "ports") if one["port"] == self.port]
+        ports = [
+            service_port
+            for service_port in parts(service, "spec", "ports")
+            if service_port["port"] == self.port
+        ]
         if not ports:
-            has = ", ".join(str(one["port"]) for one in parts(service, "spec", "ports"))
-            raise Failed(Finding.of(NO_SUCH_PORT, name, f"the Service has no port {self.port}; it exposes {has}"))
+            exposed = ", ".join(str(service_port["port"]) for service_port in parts(service, "spec", "ports"))
+            raise Failed(
+                Finding.of(NO_SUCH_PORT, name, f"the Service has no port {self.port}; it exposes {exposed}")
+            )
         selector = ",".join(f"{key}={value}" for key, value in part(service, "spec", "selector").items())
         path = f"/api/v1/namespaces/{namespace}/pods"
         pods = self.api.list(f"the pods of {name}", path, labelSelector=selector) if selector else []
@@ -194,15 +202,15 @@ class Backend:
                 self.headers,
                 unix(service["metadata"]["creationTimestamp"]),
                 namespace,
-                _claims(pod),
+                _list_pvc_names(pod),
                 self.public_host,
             )
             for pod in pods
-            if is_ready(pod) and (port := _port(pod, ports[0].get("targetPort") or self.port))
+            if is_ready(pod) and (port := _resolve_port(pod, ports[0].get("targetPort") or self.port))
         )
         if not servers:
-            said = f"none of the {len(pods)} selected pods is ready on port {self.port}"
-            raise Failed(Finding.of(NO_READY_POD, name, said))
+            message = f"none of the {len(pods)} selected pods is ready on port {self.port}"
+            raise Failed(Finding.of(NO_READY_POD, name, message))
         return servers
 
     def found(self) -> JsonObject:
@@ -222,7 +230,7 @@ class Backend:
 
 def is_ready(pod: JsonObject) -> bool:
     """Return whether a pod is ready, and not being deleted."""
-    states = {one["type"]: one["status"] for one in parts(pod, "status", "conditions")}
+    states = {condition["type"]: condition["status"] for condition in parts(pod, "status", "conditions")}
     return states.get("Ready") == "True" and "deletionTimestamp" not in pod["metadata"]
 
 
@@ -232,13 +240,13 @@ def custom(api: Api, group: str, plural: str) -> list[JsonObject]:
     probe = api.request("GET", f"{path}?limit=1", what=f"the {plural}")
     if not isinstance(probe, NetworkFailure) and probe.status == HTTPStatus.NOT_FOUND:
         return []
-    found = api.list(f"the {plural}", path)
-    return [one for one in found if not SCENARIOS.fullmatch(one["metadata"]["namespace"])]
+    resources = api.list(f"the {plural}", path)
+    return [resource for resource in resources if not SCENARIOS.fullmatch(resource["metadata"]["namespace"])]
 
 
 def total(samples: Iterable[Sample] | None) -> float:
     """Return the sum of samples; 0 for a metric that does not exist."""
-    return sum(one.value for one in samples or ())
+    return sum(sample.value for sample in samples or ())
 
 
 def loaded(text: str) -> JsonObject:
@@ -258,16 +266,18 @@ def unix(text: str) -> float:
 
 def span(duration: float) -> str:
     """Return seconds as text, in the largest unit of which they are at least two."""
-    unit = next((each for each in "dhm" if duration >= 2 * durations.UNITS[each]), "s")
+    unit = next((symbol for symbol in "dhm" if duration >= 2 * durations.UNITS[symbol]), "s")
     return f"{round(duration / float(durations.UNITS[unit]), 1):g} {'min' if unit == 'm' else unit}"
 
 
-def _port(pod: JsonObject, target: int | str) -> int | None:
-    named = (port for one in parts(pod, "spec", "containers") for port in parts(one, "ports"))
-    numbers = (int(one["containerPort"]) for one in named if one.get("name") == target)
+def _resolve_port(pod: JsonObject, target: int | str) -> int | None:
+    ports = (port for container in parts(pod, "spec", "containers") for port in parts(container, "ports"))
+    numbers = (int(port["containerPort"]) for port in ports if port.get("name") == target)
     return target if isinstance(target, int) else next(numbers, None)
 
 
-def _claims(pod: JsonObject) -> tuple[str, ...]:
-    names = (part(one, "persistentVolumeClaim").get("claimName") for one in parts(pod, "spec", "volumes"))
+def _list_pvc_names(pod: JsonObject) -> tuple[str, ...]:
+    names = (
+        part(volume, "persistentVolumeClaim").get("claimName") for volume in parts(pod, "spec", "volumes")
+    )
     return tuple(filter(None, names))
