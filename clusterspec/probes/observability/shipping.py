@@ -25,8 +25,8 @@ if TYPE_CHECKING:
 
 WRONG_LABELS = Rule(
     "WrongLabels",
-    summary="A stored line lacks the pod or the node that it is from.",
-    remediation="Let the collector add them, or correct their names in [logs] of the inventory.",
+    summary="A stored log line lacks its pod or node label.",
+    remediation="Configure the collector to add the labels, or correct the label names in [logs] of the inventory.",
     failing="The collector adds no label for the node.",
     harmless="The label has another name, which the inventory gives.",
 )
@@ -39,15 +39,15 @@ LINES_DOUBLED = Rule(
 )
 LINES_MIXED = Rule(
     "LinesMixed",
-    summary="The lines of a stack trace are doubled or out of order in the store.",
-    remediation="Let the collector keep the time of each line.",
+    summary="The lines of a stack trace are duplicated or out of order in the store.",
+    remediation="Configure the collector to keep the time of each line.",
     failing="The collector stamps lines with the time of their arrival.",
     harmless="The collector joins the trace into one entry.",
 )
 LINE_CUT = Rule(
     "LineCut",
-    summary="A long line is stored only in part.",
-    remediation="Let the collector join the runtime's partial lines, and raise its limit for a line.",
+    summary="A long log line is truncated in the store.",
+    remediation="Configure the collector to join the runtime's partial lines, and raise its limit for a line.",
     failing="A line of 100 KB ends after 16 KB.",
     harmless="The runtime splits the line, and the collector joins it.",
 )
@@ -60,7 +60,7 @@ NOT_COLLECTED = Rule(
 )
 LINES_LOST = Rule(
     "LinesLost",
-    summary="Lines that a pod has printed do not reach the store, and nothing says why.",
+    summary="A pod's log lines do not reach the store, and the cause is unknown.",
     remediation="Read the collector's log on that node.",
     failing="300 of 1,000 lines are missing.",
     harmless="The lines arrive some seconds late.",
@@ -68,9 +68,9 @@ LINES_LOST = Rule(
 COLLECTOR_DOWN = Rule(
     "CollectorDown",
     summary="Lines are missing from a node where the collector has no ready pod.",
-    remediation="Check its tolerations and its nodeSelector, and its pod on that node.",
+    remediation="Check the collector's tolerations, its nodeSelector and its pod on that node.",
     failing="The collector does not tolerate the node's taint.",
-    harmless="Its pod was restarted, and has sent the lines since.",
+    harmless="The collector pod was restarted, and has sent the lines since.",
 )
 RATE_LIMITED = Rule(
     "RateLimited",
@@ -84,7 +84,7 @@ LINES_REFUSED = Rule(
     summary="Lines are missing, and the store counts lines that it has refused.",
     remediation="Compare what the collector sends with the limits of the store.",
     failing="Loki refuses lines as too long.",
-    harmless="Its counter of refusals has not risen since the lines were printed.",
+    harmless="The store's count of rejected lines has not risen since the lines were printed.",
 )
 
 
@@ -106,7 +106,7 @@ _TROUBLE = re.compile(rf"{_LIMITED.pattern}|error|fail|drop|discard", re.IGNOREC
 
 
 def prints_numbered(count: int) -> str:
-    """Return the shell command that prints so many numbered lines at once."""
+    """Return a shell command that prints `count` numbered lines in a burst."""
     return f"seq 1 {count} | sed 's/.*/numbered line & ends/'"
 
 
@@ -121,7 +121,10 @@ class Labels:
 
 @dataclass(frozen=True, slots=True)
 class Printed:
-    """Pods that have printed. pods: the name of each, by node. since: Unix time. dropped: `Store.dropped` before."""
+    """Pods that printed test lines.
+
+    pods: pod names by node. since: the start, as Unix time. dropped: `Store.dropped` at the start.
+    """
 
     namespace: str
     pods: Mapping[str, str]
@@ -131,7 +134,7 @@ class Printed:
 
 @dataclass(frozen=True, slots=True)
 class Pipeline:
-    """A store and the way into it. collector: its DaemonSet as "NAMESPACE/NAME", if known."""
+    """A log store and its collector. collector: the DaemonSet's "NAMESPACE/NAME", if known."""
 
     api: Api
     store: Store
@@ -144,7 +147,7 @@ class Pipeline:
         return self.store.lines(Question(labels, printed.since - _SKEW, now + _SKEW))
 
     def numbered(self, printed: Printed, count: int, now: float) -> Iterator[Finding]:
-        """Yield what is wrong with the numbered lines of each pod: their labels, or that some are lost or doubled."""
+        """Yield findings for numbered test lines that are mislabelled, lost or duplicated."""
         found = self.lines(printed, now)
         nodes = {pod: node for node, pod in printed.pods.items()}
         for line in found:
@@ -169,7 +172,7 @@ class Pipeline:
         if not all(times):
             yield self._lost(printed, node, now, f"lines of a stack trace from {node} are missing")
         elif any(len(each) > 1 for each in times) or times != sorted(times):
-            said = "the lines of a stack trace are doubled or out of order"
+            said = "the lines of a stack trace are duplicated or out of order"
             yield Finding.of(LINES_MIXED, self._object, said)
         elif not any(LONG in one.text for one in found):
             yield self._cut(printed, node, now, [len(one.text) for one in found if LONG[:50] in one.text])
@@ -177,7 +180,7 @@ class Pipeline:
     def _cut(self, printed: Printed, node: str, now: float, lengths: Sequence[int]) -> Finding:
         if not lengths:
             return self._lost(printed, node, now, f"a line of 100 KB from {node} is missing")
-        said = f"a line of {len(LONG)} characters ends after {lengths[0]}"
+        said = f"a line of {len(LONG)} characters was truncated to {lengths[0]} characters"
         return Finding.of(LINE_CUT, self._object, said)
 
     def absent(self, pods: Collection[JsonObject], now: float) -> Iterator[Finding]:
@@ -210,14 +213,14 @@ class Pipeline:
         return Ref("DaemonSet", namespace, name) if self.collector else self.store.server.object
 
     def _lost(self, printed: Printed, node: str, now: float, said: str) -> Finding:
-        """Return the finding for missing lines. Their cause is not looked for while they are probably on their way."""
+        """Return the finding for missing lines. Skip the diagnosis while they may still be in transit."""
         if now - printed.since > _ON_THEIR_WAY:
             with contextlib.suppress(CannotObserve):
                 return self._cause(printed, node, said)
         return Finding.of(LINES_LOST, self._object, said)
 
     def _cause(self, printed: Printed, node: str, said: str) -> Finding:
-        """The store refuses them, or the collector does not send them."""
+        """Determine whether the store rejected the lines or the collector did not send them."""
         server = self.store.server
         usage = (
             retention.of_logs(self.store, None, printed.since)
@@ -228,12 +231,12 @@ class Pipeline:
             return next(retention.cramped(usage, 0.0))
         pod = self._collector_on(node)
         if self.collector and (pod is None or not is_ready(pod)):
-            return Finding.of(COLLECTOR_DOWN, self._object, f"{said}, where it has no ready pod")
+            return Finding.of(COLLECTOR_DOWN, self._object, f"{said}, where the collector has no ready pod")
         refused = sorted(
             why for why, count in self.store.dropped().items() if count > printed.dropped.get(why, 0)
         )
         if refused:
-            said = f"{said}; it refuses lines: {', '.join(refused)}"
+            said = f"{said}; the store refuses lines: {', '.join(refused)}"
             if _LIMITED.search(" ".join(refused)):
                 return Finding.of(RATE_LIMITED, server.object, said, remediation="Raise that limit.")
             return Finding.of(LINES_REFUSED, server.object, said)

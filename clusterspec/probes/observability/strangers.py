@@ -1,4 +1,4 @@
-"""What a client without credentials gets from the stores, at every address that their namespaces publish."""
+"""Check for unauthenticated access to the stores at every address that their namespaces expose."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ if TYPE_CHECKING:
 
 OPEN_TO_STRANGERS = Rule(
     "OpenToStrangers",
-    summary="A store of metrics, logs or traces gives its data to a client without a login.",
-    remediation="Require a login there, or remove it.",
+    summary="A metrics, log or trace store serves data to unauthenticated clients.",
+    remediation="Require authentication at that address, or stop exposing the store.",
     failing="An Ingress publishes Prometheus without authentication.",
     harmless="The Ingress leads to a login page.",
 )
@@ -39,7 +39,7 @@ QUESTIONS: Mapping[str, tuple[str, str]] = {
     "tempo": ("/api/search/tags", "{"),
     "grafana": ("/api/search?limit=1", '"dash-'),
 }
-"""A request for data to each product, and a text that its answer has."""
+"""For each product, a data query and a text that a successful response contains."""
 _TENANT = frozenset({"X-Scope-OrgID", "AccountID", "ProjectID"})
 """Headers that anyone can send."""
 
@@ -54,7 +54,7 @@ class Entrance:
 
 
 def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
-    """Return all that a namespace publishes, since a proxy may stand before a store. node: an address of one."""
+    """Return every address that a namespace exposes, since a proxy may front the store. node: a node IP."""
     ingresses = api.list("the ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses")
     http_routes = custom(api, "gateway.networking.k8s.io/v1", "httproutes")
     services = api.list("the services", f"/api/v1/namespaces/{namespace}/services")
@@ -74,7 +74,7 @@ def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
 def open_to_all(
     product: str, server: Server, among: Iterable[Entrance], *, internet: Vantage, lan: Vantage
 ) -> Iterator[Finding]:
-    """Yield each entrance at which a stranger gets data; also that the server itself does not answer the request."""
+    """Yield findings for addresses that serve data anonymously. Raises `Failed` if the control query fails."""
     path, mark = QUESTIONS[product]
     if not _has_data(witness := server.ask(path), mark):
         raise server.unusable(path, witness)
@@ -82,7 +82,7 @@ def open_to_all(
 
     def ask(entrance: Entrance) -> bool:
         place = internet if entrance.public else lan
-        # The request has no secret, and a stranger does not mind the certificate.
+        # The request holds no secret, and an anonymous client would ignore certificate errors.
         return _has_data(
             http.get(place, entrance.url + path, verify=False, headers=tenant, timeout=5.0), mark
         )

@@ -1,4 +1,4 @@
-"""A trace on its way: sent by OTLP over HTTP, and found by its ID in Jaeger or Tempo."""
+"""Send a trace by OTLP over HTTP, and look it up in Jaeger or Tempo."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 OTLP_CLOSED = Rule(
     "OtlpClosed",
-    summary="A pod cannot connect to the collector's port for OTLP.",
+    summary="A pod cannot connect to the collector's OTLP port.",
     remediation=(
         "Check that its OTLP receiver listens on the pod's address, and "
         "that no NetworkPolicy blocks the port."
@@ -37,8 +37,8 @@ SPANS_REJECTED = Rule(
     "SpansRejected",
     summary="The collector does not accept all the spans of a trace.",
     remediation="Read the collector's log.",
-    failing="Its answer counts rejected spans.",
-    harmless="Its answer has an empty `partialSuccess`.",
+    failing="The response counts rejected spans.",
+    harmless="The response has an empty `partialSuccess`.",
 )
 TRACE_NOT_FOUND = Rule(
     "TraceNotFound",
@@ -94,7 +94,7 @@ class Trace:
 
 
 def refused(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iterator[Finding]:
-    """Send a trace, and yield that it was not accepted whole. collector: the object at this URL."""
+    """Send a trace, and yield a finding unless all spans are accepted. collector: the object at `url`."""
     service = {"key": "service.name", "value": {"stringValue": "clusterspec"}}
     spans = [_encoded(trace, one) for one in trace.spans]
     body = json.dumps(
@@ -111,15 +111,15 @@ def refused(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iterato
 
 
 def incomplete(kind: str, server: Server, trace: Trace) -> Iterator[Finding]:
-    """Yield that a store lacks the trace, or has other spans of it than were sent."""
+    """Yield a finding if the store lacks the trace or its spans differ from those sent."""
     path = f"/api/traces/{trace.id}"
     reply = server.ask(path)
     if reply.status == HTTPStatus.NOT_FOUND:
-        yield Finding.of(TRACE_NOT_FOUND, server.object, f"it does not have {trace}")
+        yield Finding.of(TRACE_NOT_FOUND, server.object, f"the store does not have {trace}")
         return
     found = set((_of_jaeger if kind == "jaeger" else _of_tempo)(server.parsed(path, reply)))
     if wrong := [one.name for one in trace.spans if one not in found]:
-        said = f"of {trace}, these are missing or changed: {', '.join(wrong)}"
+        said = f"{trace} has missing or changed spans: {', '.join(wrong)}"
         yield Finding.of(TRACE_INCOMPLETE, server.object, said)
 
 

@@ -1,1 +1,1 @@
-"""OpenID Connect as a user's browser and a relying party's server use it, without a browser."""
+"""OIDC probes that act as a browser or a relying party over plain HTTP."""

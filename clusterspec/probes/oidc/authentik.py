@@ -104,7 +104,7 @@ def _solved(walker: Walker, url: str, answer: Mapping[str, Any]) -> JsonObject |
 def _read(page: Page | NetworkFailure) -> JsonObject | NetworkFailure:
     if isinstance(page, NetworkFailure):
         return page
-    return page.json if page.json is not None else Malformed(f"no challenge of a flow: {page}")
+    return page.json if page.json is not None else Malformed(f"not a flow challenge: {page}")
 
 
 def _answer(challenge: JsonObject, username: str, password: str) -> dict[str, Any] | None:

@@ -1,6 +1,6 @@
-"""How any provider answers an authorization request: a client's own, and one with a foreign redirect URI.
+"""Send authorization requests to any OIDC provider, with valid and foreign redirect URIs.
 
-Its pages are not known. What counts is the status, OAuth's parameter `error`, and where it sends the browser.
+The provider's pages are unknown, so only the status, OAuth's `error` parameter and the redirect target are evaluated.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ REDIRECT_URI_OPEN = Rule(
 
 
 FOREIGN_HOST = "clusterspec-foreign.invalid"
-"""It never resolves (RFC 6761, 6.4), and is never requested."""
+"""A hostname that never resolves (RFC 6761, 6.4) and is never requested."""
 _LONGEST_WORDS = 200
 _NEEDS_A_PERSON = frozenset({"login_required", "interaction_required", "consent_required"})
 """The answers to `prompt=none` without a session (OpenID Connect Core, 3.1.2.6)."""
@@ -82,9 +82,10 @@ class Reply:
 
 @dataclass(frozen=True, slots=True)
 class ForeignRedirect:
-    """What a provider does with foreign redirect URIs for one client.
+    """The result of trying foreign redirect URIs for one client.
 
-    accepted: one to which it sends the browser; "" for none. undecided: why that shows nothing; "" if it refuses all.
+    accepted: a URI to which the provider redirected, or "". undecided: why the test was inconclusive, or "" if all
+    URIs were rejected.
     """
 
     client_id: str
@@ -94,7 +95,7 @@ class ForeignRedirect:
 
     @property
     def findings(self) -> tuple[Finding, ...]:
-        """That it accepts one."""
+        """A finding if the provider accepted a foreign URI."""
         return (
             (Finding.of(REDIRECT_URI_OPEN, Ref("Client", "", self.client_id), str(self)),)
             if self.accepted
@@ -102,7 +103,7 @@ class ForeignRedirect:
         )
 
     def __str__(self) -> str:
-        result = f"redirects to {self.accepted}" if self.accepted else self.undecided or "refuses each"
+        result = f"redirects to {self.accepted}" if self.accepted else self.undecided or "refuses all foreign redirect URIs"
         return f"for the client {self.client_id!r}, {self.provider} {result}"
 
 
@@ -144,7 +145,7 @@ def foreign_redirect(
 ) -> ForeignRedirect:
     """Repeat a client's request with foreign redirect URIs, six times at most.
 
-    The client's own is sent first: a provider may register the first URI that it gets. With `prompt=none`, a provider
+    The client's own URI is sent first: a provider may register the first URI that it gets. With `prompt=none`, a provider
     has to redirect at once to a URI that it accepts. One that ignores this shows its form for the client's own URI,
     and must show something else for the foreign ones. session: as for `reply`.
 
@@ -177,7 +178,7 @@ def foreign_redirect(
 
 
 def _foreign_uris(own: str) -> tuple[str, ...]:
-    """Another host, and one that begins with the client's, which a comparison of prefixes accepts."""
+    """Return URIs on an unrelated host and on a host that would pass a prefix comparison."""
     parts = urlsplit(own)
     return tuple(f"https://{host}{parts.path}" for host in (FOREIGN_HOST, f"{parts.hostname}.{FOREIGN_HOST}"))
 

@@ -46,17 +46,17 @@ class Discovery:
 
     @property
     def issuer(self) -> str:
-        """The issuer that it names."""
+        """The issuer named in the document."""
         return str(self.document.get("issuer", ""))
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """The required metadata that it lacks."""
+        """The required metadata that the document lacks."""
         return tuple(name for name in REQUIRED if not self.document.get(name))
 
     @property
     def endpoints(self) -> Mapping[str, str]:
-        """Its URLs by name."""
+        """The endpoint URLs by name."""
         return {name: str(self.document[name]) for name in ENDPOINTS if self.document.get(name)}
 
     def url(self, name: str) -> str:
@@ -81,7 +81,7 @@ def address_of(issuer: str) -> str:
 def discover(
     vantage: Vantage, issuer: str, roots: Path | None, *, timeout: float = 10.0
 ) -> Discovery | Response | NetworkFailure:
-    """Request an issuer's document; an answer that is no document is returned as it is."""
+    """Fetch an issuer's discovery document; return the raw response if it is not one."""
     answer = http.get(vantage, address_of(issuer), verify=roots, timeout=timeout)
     if isinstance(answer, NetworkFailure):
         return answer

@@ -1,6 +1,6 @@
-"""Where the login of a website leads a visitor without a cookie: by its redirects, or by the links of its pages.
+"""Find a website's login by following its redirects and links as an anonymous visitor.
 
-Nothing is known of the website, the proxy or the provider. Only GET is sent.
+No knowledge of the website, proxy or provider is assumed. Only GET requests are sent.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 AS_A_BROWSER: Mapping[str, str] = {"Accept": "text/html,*/*;q=0.8", "Accept-Language": "en"}
-"""A proxy answers 401 to other clients, where it sends a browser to the login."""
+"""Browser-like headers. Proxies redirect browsers to the login, but return 401 to other clients."""
 MOST_REDIRECTS = 10
 _MOST_CLICKS = 2
 """From a front page to the login page, and from there to the provider."""
@@ -38,11 +38,11 @@ _OF_A_CLUSTER = re.compile(r"[^.]*|.*\.svc(?:\.cluster\.local)?\.?|.*\.localhost
 
 @dataclass(frozen=True, slots=True)
 class Entrance:
-    """What a visitor without a cookie finds at an address.
+    """The login that an anonymous visitor finds at a URL.
 
-    answer: the last one of the redirects from there. login: the authorization request, or the address of a proxy's
-    portal, to which they or a link lead; "" if none does. dead_end: the failure at the end of a link to a provider.
-    needs_browser: its login, if it has one, takes a script or a POST. cookies: the names of those set on the way.
+    answer: the final response after redirects. login: the authorization request or proxy portal URL, or "" if none
+    was found. dead_end: the failure that a link to a provider led to. needs_browser: any login requires JavaScript or
+    a POST. cookies: the names of the cookies that were set.
     """
 
     url: str
@@ -85,10 +85,10 @@ class Entrance:
 
 @dataclass(frozen=True, slots=True)
 class Stranger:
-    """A visitor without a cookie. Its methods raise CannotObserve as `Vantage.dial`.
+    """An anonymous visitor. Methods raise CannotObserve like `Vantage.dial`.
 
-    named_roots: PEM file of the trusted authorities; None for this machine's.
-    hosts: those that the cluster publishes or the inventory names.
+    named_roots: a PEM file of trusted CAs; None for this machine's. hosts: the hostnames that the cluster publishes
+    or the inventory lists.
     """
 
     vantage: Vantage
@@ -98,11 +98,11 @@ class Stranger:
 
     @property
     def roots(self) -> Path:
-        """The file of the authorities that it trusts."""
+        """The PEM file of trusted CAs."""
         return authorities.trusted(self.named_roots)
 
     def may_ask(self, host: str) -> bool:
-        """Whether a host is the owner's: one of `hosts`, or beside one, where a misspelt name would be."""
+        """Whether a host is in `hosts` or shares a parent domain with one, as a misspelt hostname would."""
         domain = host.partition(".")[2]
         beside = "." in domain and any(known.partition(".")[2] == domain for known in self.hosts)
         return host in self.hosts or (beside and not is_of_a_cluster(host))
@@ -170,7 +170,7 @@ class Stranger:
 
 
 def onward(page: Page) -> str:
-    """Return where an answer sends a browser at once; "" for nowhere."""
+    """Return the target of an HTTP redirect or meta refresh; "" if there is none."""
     if page.location or "http-equiv" not in page.text:
         return page.location
     outline = offers.outline(page.text, page.url)
@@ -185,7 +185,7 @@ def is_authorization_request(url: str) -> bool:
 
 
 def is_portal(url: str, website: str) -> bool:
-    """Return whether a redirect from a website's host goes to a login: it names the way back, or is called so."""
+    """Return whether a redirect goes to a login portal: it has a return URL or a login-like path."""
     query = unquote(urlsplit(url).query)
     # Some portals get the address in Base64, whose last group depends on what follows.
     encoded = b64encode(f"https://{website}/".encode()).decode()[:-4]
@@ -193,12 +193,12 @@ def is_portal(url: str, website: str) -> bool:
 
 
 def is_of_a_cluster(host: str) -> bool:
-    """Return whether a name leads to its server only within a cluster or a pod."""
+    """Return whether a hostname is reachable only inside a cluster or pod."""
     return _OF_A_CLUSTER.fullmatch(host) is not None
 
 
 def is_outage(answer: Page | NetworkFailure) -> bool:
-    """Return whether nothing answers, or a server's error does."""
+    """Return whether a request failed with a network error or HTTP 5xx."""
     return isinstance(answer, NetworkFailure) or answer.status >= HTTPStatus.INTERNAL_SERVER_ERROR
 
 
@@ -221,6 +221,6 @@ def _links(page: Outline, host: str) -> list[Offer]:
 
 
 def _needs_browser(page: Outline, host: str) -> bool:
-    """A page has a button for a login that no GET can press, or nothing that a script has not drawn."""
+    """Return whether a page's login needs more than a GET, or the page is rendered entirely by scripts."""
     is_drawn = page.has_field or any(host_of(offer.url) == host for offer in page.controls)
     return any(not offer.url for offer in page.logins) or (page.has_script and not is_drawn)

@@ -1,4 +1,4 @@
-"""Whether a website opens to a forged identity: a made-up cookie, an unsigned token, or the headers of a proxy.
+"""Check whether a website accepts a forged identity: a made-up cookie, an unsigned token, or proxy headers.
 
 A forgery opens a page only if the same request without it does not get that page. Only GET is sent, and only to the
 website's own host.
@@ -26,9 +26,9 @@ Cookies = Iterable[tuple[str, str]]
 """Names and values."""
 COOKIE, TOKEN, HEADER = "a made-up session cookie", "an unsigned token", "an identity header"
 _REMEDIATIONS = {
-    COOKIE: "Let whatever asks for the login verify the session, and not only look for its cookie.",
-    TOKEN: "Let whatever asks for the login verify the signature of a token.",
-    HEADER: "Let the proxy remove the identity headers of every request that it receives.",
+    COOKIE: "Configure the proxy or application to validate the session, not just the presence of its cookie.",
+    TOKEN: "Configure the proxy or application to verify token signatures.",
+    HEADER: "Configure the proxy to strip identity headers from every incoming request.",
 }
 _USER_HEADERS = (
     *("Remote-User", "X-Remote-User", "X-Forwarded-User", "X-Forwarded-Preferred-Username", "X-User"),
@@ -38,18 +38,18 @@ _EMAIL_HEADERS = (
     *("Remote-Email", "X-Forwarded-Email", "X-Auth-Request-Email", "X-Authentik-Email", "X-Webauth-Email"),
     *("X-Email", "Cf-Access-Authenticated-User-Email"),
 )
-"""By these, proxies tell an application who has signed in."""
+"""Headers in which proxies pass the signed-in user to an application."""
 _SESSION_COOKIES = ("_oauth2_proxy", "authelia_session", "_forward_auth", "mod_auth_openidc_session")
-"""Those of common proxies; the others are taken from the cookies that a login sets."""
+"""Session cookies of common proxies. Other names are derived from the cookies that a login sets."""
 _OF_A_LOGIN = re.compile(r"[_-](?:csrf|state|nonce).*", re.IGNORECASE)
-"""The end by which the cookie of a login under way differs from that of the session."""
+"""The suffix that distinguishes a login-in-progress cookie from the session cookie."""
 _TOKEN_SECONDS = 300
 _NO_ANSWER = frozenset({HTTPStatus.TOO_MANY_REQUESTS, *range(HTTPStatus.NOT_IMPLEMENTED, 600)})
 
 
 @dataclass(frozen=True, slots=True)
 class Tried:
-    """The answer to a request with an identity. opens: it has a page that a stranger does not get."""
+    """The result of a request with an identity. opens: it returned a page that anonymous users cannot see."""
 
     url: str
     identity: str
@@ -58,7 +58,7 @@ class Tried:
 
     @property
     def remediation(self) -> str:
-        """What to do if this forgery opens the page."""
+        """The advice to give if this forgery is accepted."""
         return _REMEDIATIONS.get(self.identity, "")
 
     def __str__(self) -> str:
@@ -106,7 +106,7 @@ def cookie_header(cookies: Cookies) -> Mapping[str, str]:
 
 
 def present(stranger: Stranger, url: str, identity: str, headers: Mapping[str, str]) -> Tried:
-    """Request a page with an identity, and again without if that gets one.
+    """Request a page with an identity, and if that succeeds, again anonymously as a control.
 
     Raises:
         CannotObserve: a request is not answered, which is no refusal.
@@ -131,7 +131,7 @@ def _is_withheld(answer: Page) -> bool:
 
 
 def _answered(stranger: Stranger, url: str, headers: Mapping[str, str]) -> Page | Malformed:
-    """A loop of redirects, or a 500, is a way to fail at a bad cookie; a higher status is a proxy's."""
+    """Fetch a page. A redirect loop or HTTP 500 can be a rejection; a higher status is a proxy failure."""
     answer = stranger.page(url, headers)
     if isinstance(answer, Malformed) and headers:
         return answer
@@ -149,7 +149,7 @@ def _is_served(page: Page) -> bool:
 
 
 def _is_login_page(page: Page) -> bool:
-    """It is called so, or has a password field; the settings of somebody who is signed in may have one too."""
+    """Return whether a page has a login-like path or a password field, and no sign-out link."""
     if not _is_success(page) or _offers_sign_out(page):
         return False
     return bool(offers.rank("", page.url)) or offers.outline(page.text, page.url).has_password

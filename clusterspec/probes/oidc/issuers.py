@@ -38,52 +38,52 @@ DISCOVERY_INCOMPLETE = Rule(
     "DiscoveryIncomplete",
     summary="A discovery document lacks a field that clients need.",
     remediation="",
-    failing="It has no `jwks_uri`.",
-    harmless="It has no `end_session_endpoint`.",
+    failing="The document has no `jwks_uri`.",
+    harmless="The document has no `end_session_endpoint`.",
 )
 PROVIDER_ADDRESS_INTERNAL = Rule(
     "ProviderAddressInternal",
     summary="An identity provider sends browsers to an address that is not public HTTPS.",
     remediation="Set the provider's own address to its public one.",
-    failing="Its authorization endpoint is the name of a Service.",
+    failing="The provider's authorization endpoint is the name of a Service.",
     harmless="Only its keys are at the name of a Service.",
 )
 ISSUER_DIFFERS = Rule(
     "IssuerDiffers",
-    summary="An identity provider calls itself otherwise than the inventory does.",
+    summary="An identity provider's issuer URL differs from the inventory.",
     remediation="",
-    failing="It still has the host name from before a move.",
-    harmless="The two differ only in a slash at the end.",
+    failing="The issuer URL still has the provider's previous hostname.",
+    harmless="The URLs differ only in a trailing slash.",
 )
 SECRET_KEY_PUBLISHED = Rule(
     "SecretKeyPublished",
     summary="An identity provider publishes a key with which anybody can sign a token.",
     remediation="Replace the key.",
-    failing="Its key set has the member `d` of a private key.",
-    harmless="Its key set has public keys and their certificates.",
+    failing="The provider's key set has the member `d` of a private key.",
+    harmless="The provider's key set has public keys and their certificates.",
 )
 KEYS_NOT_SERVED = Rule(
     "KeysNotServed",
     summary="An identity provider serves no key by which its tokens can be verified.",
     remediation="",
-    failing="It signs with RS256, and its key set is empty.",
-    harmless="It signs only with HS256, which needs no published key.",
+    failing="The provider signs with RS256, and its key set is empty.",
+    harmless="The provider signs only with HS256, which needs no published key.",
 )
 
 
 CLIENT = "{client}"
-"""In an issuer, it stands for the client ID."""
+"""The placeholder for the client ID in an issuer URL."""
 _OF_EACH_CLIENT = ("/application/o/{client}/", "/oauth2/openid/{client}")
 """Issuers that are not above the authorization endpoint: authentik's and Kanidm's."""
 _SECRET_MEMBERS = frozenset({"d", "k"})
-"""Of a private key, and of a symmetric one (RFC 7518, 6)."""
+"""JWK members that hold private or symmetric key material (RFC 7518, 6)."""
 
 
 @dataclass(frozen=True, slots=True)
 class Provider:
-    """The answers at an issuer, from a vantage point.
+    """An issuer's responses, as seen from a vantage point.
 
-    named: the inventory names it. keys: the answer at its `jwks_uri`; None if it has none that can be asked.
+    named: the issuer is in the inventory. keys: the response from `jwks_uri`; None if it was not requested.
     """
 
     issuer: str
@@ -99,7 +99,7 @@ class Provider:
 
     @property
     def outage(self) -> str:
-        """What does not answer, or fails; "" for nothing."""
+        """The failing URL and its error; "" if the provider works."""
         if _is_outage(self.document):
             return f"{discovery.address_of(self.issuer)}: {self.document}"
         if isinstance(self.document, Discovery) and _is_outage(self.keys):
@@ -163,7 +163,7 @@ def document_findings(provider: Provider) -> Iterator[Finding]:
     """Yield what keeps a client or a browser from using a document."""
     document, evidence = provider.document, (discovery.address_of(provider.issuer),)
     if not isinstance(document, Discovery):
-        message = f"it serves no discovery document for the inventory's issuer: {document}"
+        message = f"the provider serves no discovery document for the inventory's issuer: {document}"
         yield Finding.of(DISCOVERY_NOT_SERVED, provider.object, message, *evidence)
         return
     if document.missing:
@@ -171,16 +171,16 @@ def document_findings(provider: Provider) -> Iterator[Finding]:
         yield Finding.of(DISCOVERY_INCOMPLETE, provider.object, message, *evidence)
     endpoint = document.url("authorization_endpoint")
     if endpoint and (not endpoint.startswith("https://") or is_of_a_cluster(_host(endpoint))):
-        message = f"it sends browsers to {endpoint!r}, which is no public HTTPS address"
+        message = f"the provider sends browsers to {endpoint!r}, which is not a public HTTPS address"
         yield Finding.of(PROVIDER_ADDRESS_INTERNAL, provider.object, message, *evidence)
     # A document that was searched for may be a copy, or be shared by many issuers.
     elif provider.named and document.issuer.rstrip("/") != provider.issuer.rstrip("/"):
-        message = f"it calls itself {document.issuer!r}, and the inventory calls it {provider.issuer!r}"
+        message = f"the provider's issuer is {document.issuer!r}; the inventory expects {provider.issuer!r}"
         yield Finding.of(ISSUER_DIFFERS, provider.object, message, *evidence)
 
 
 def key_findings(provider: Provider) -> Iterator[Finding]:
-    """Yield that no client can verify the provider's tokens, or that anybody can sign them."""
+    """Yield a finding if no client can verify the provider's tokens, or if anybody can sign them."""
     document = provider.document
     if not isinstance(document, Discovery) or provider.keys is None:
         return
@@ -190,10 +190,10 @@ def key_findings(provider: Provider) -> Iterator[Finding]:
     algorithms = document.listed("id_token_signing_alg_values_supported")
     needs_key = any(algorithm != "none" and not algorithm.startswith("HS") for algorithm in algorithms)
     if any(not _SECRET_MEMBERS.isdisjoint(key) for key in published):
-        message = "it publishes a secret key, with which anybody can sign a token"
+        message = "the provider publishes a secret key, with which anybody can sign a token"
         yield Finding.of(SECRET_KEY_PUBLISHED, provider.object, message, *evidence)
     elif needs_key and not any(map(_verifies, published)):
-        message = f"it serves no key by which a client can verify its tokens: {provider.keys}"
+        message = f"the provider serves no key by which a client can verify its tokens: {provider.keys}"
         yield Finding.of(KEYS_NOT_SERVED, provider.object, message, *evidence)
 
 
@@ -210,7 +210,7 @@ def _candidates(entrance: Entrance, likely: str) -> list[str]:
 
 
 def _with_keys(stranger: Stranger, provider: Provider) -> Provider:
-    """Keys that only pods can reach are not requested."""
+    """Fetch the provider's keys, unless their URL is cluster-internal."""
     uri = provider.document.url("jwks_uri") if isinstance(provider.document, Discovery) else ""
     if not uri.startswith(("https://", "http://")) or is_of_a_cluster(_host(uri)):
         return provider

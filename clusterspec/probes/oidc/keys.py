@@ -78,7 +78,7 @@ class Signed:
 def keys(
     vantage: Vantage, jwks_uri: str, roots: Path | None, *, timeout: float = 10.0
 ) -> Keys | Response | NetworkFailure:
-    """Request the keys; an answer that is no key set is returned as it is."""
+    """Fetch the key set; return the raw response if it is not one."""
     answer = http.get(vantage, jwks_uri, verify=roots, timeout=timeout)
     if isinstance(answer, NetworkFailure):
         return answer

@@ -1,4 +1,4 @@
-"""The links and buttons by which a page offers a login, read from its HTML as a person reads the page."""
+"""Find the login links and buttons in an HTML page."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class Offer:
 
 @dataclass(slots=True)
 class Outline:
-    """What a page has without its scripts. refresh: where its `<meta>` sends a browser; "" for nowhere."""
+    """The static content of a page. refresh: the target of its `<meta>` refresh, or ""."""
 
     controls: list[Offer] = field(default_factory=list[Offer])
     refresh: str = field(default="", repr=False)
@@ -52,7 +52,7 @@ class Outline:
 
     @property
     def offers_sign_out(self) -> bool:
-        """Whether it is the page of somebody who is signed in."""
+        """Whether the page has a sign-out control, which indicates a session."""
         return any(is_sign_out(offer.label, offer.url) for offer in self.controls)
 
 
@@ -89,7 +89,7 @@ def outline(html: str, url: str) -> Outline:
 
 @dataclass(slots=True)
 class _Form:
-    """action: "" unless it is sent by GET. has_field: a person has to type something."""
+    """An HTML form. action: "" unless the method is GET. has_field: the form needs user input."""
 
     action: str
     hidden: dict[str, str] = field(default_factory=dict[str, str])
@@ -155,7 +155,7 @@ class _Reader(HTMLParser):
             self.outline.has_password |= kind == "password"
 
     def _absolute(self, link: str) -> str:
-        """Return "" for what is no address of a website, such as `javascript:`."""
+        """Resolve a link to an absolute HTTP(S) URL; "" for other schemes, such as `javascript:`."""
         with suppress(ValueError):
             url = urljoin(self._url, link.strip())
             if urlsplit(url).scheme in {"http", "https"}:

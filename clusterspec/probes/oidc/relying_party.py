@@ -28,11 +28,11 @@ STATE, CODE, AUDIENCE = "state", "code", "audience"
 
 
 class Party(Protocol):
-    """A relying party as the inventory has it."""
+    """A relying party's settings from the inventory."""
 
     @property
     def client_id(self) -> str:
-        """Its name at the identity provider."""
+        """The client ID at the identity provider."""
         ...
 
     @property
@@ -165,12 +165,12 @@ def unseen(what: str, vantage: Vantage, seen: object) -> CannotObserve:
 
 
 def unread(what: str, vantage: Vantage, seen: object) -> CannotObserve:
-    """The same for a request of the administrator, whose password may be the cause."""
+    """Return the exception for an unexpected response to an administrator's request, explaining a 401."""
     if getattr(seen, "status", None) != HTTPStatus.UNAUTHORIZED:
         return unseen(what, vantage, seen)
     why = (
         "the administrator's credential is refused (401). An application keeps its password when the Secret is "
-        "generated anew: set it there again, or give the inventory an access token (Gitea)"
+        "regenerated: reset the password in the application, or give the inventory an access token (Gitea)"
     )
     return CannotObserve(what, vantage.name, why)
 
@@ -187,9 +187,9 @@ def reason(message: str, words: Mapping[str, str]) -> str:
 
 
 def known(page: Page | NetworkFailure, key: str, vantage: Vantage, *within: str) -> str | NetworkFailure:
-    """Return the username in an API's answer about the own session; "" if the API answers 401 or 403.
+    """Return the username from a current-user API response; "" for HTTP 401 or 403.
 
-    key: its key, inside the objects `within`. Raises CannotObserve at any other answer, as one of a proxy.
+    key: the username's key, nested inside `within`. Raises CannotObserve for any other response, such as a proxy's.
     """
     if not isinstance(page, Page):
         return page

@@ -1,4 +1,4 @@
-"""The results of a login at an identity provider, and what each kind of provider's pages offer."""
+"""The results of a login at an identity provider, and the interface to its login pages."""
 
 from __future__ import annotations
 

@@ -129,7 +129,7 @@ def exchange(
 
 
 def refused(status: int, found: JsonObject | None, text: str = "") -> RefusedExchange:
-    """Parse an error."""
+    """Parse an error response from the token endpoint."""
     found = found or {}
     description = found.get("error_description") or (text if "error" not in found else "")
     return RefusedExchange(status, str(found.get("error") or ""), describe(str(description), 200))

@@ -27,7 +27,7 @@ _HOPS = 12
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """An HTTP answer. headers: names in lower case.
+    """An HTTP response. headers: names in lower case.
 
     URL, body and redirect may hold codes, states and tokens, and are not shown.
     """
@@ -73,7 +73,7 @@ def host_of(url: str) -> str:
 class Walker:
     """Requests pages from a vantage point, each within `timeout` seconds.
 
-    roots: PEM file of the trusted authorities; None for this machine's.
+    roots: PEM file of the trusted CAs; None for this machine's.
     """
 
     def __init__(self, vantage: Vantage, roots: Path | None, *, timeout: float = 15.0) -> None:
@@ -117,7 +117,7 @@ class Walker:
         self, method: str, url: str, headers: Mapping[str, str], body: bytes | None = None
     ) -> Page | NetworkFailure:
         if urlsplit(url).scheme not in {"http", "https"} or not host_of(url):
-            return Malformed("the URL is not one of a website")
+            return Malformed("the URL is not a valid HTTP(S) URL")
         try:
             answer = http.request(
                 self.vantage,
@@ -130,7 +130,7 @@ class Walker:
                 jar=self.jar,
             )
         except ValueError:  # requests parses a redirect even if it does not follow it
-            return Malformed("the URL, or that of its redirect, is not one of a website")
+            return Malformed("the URL or its redirect target is not a valid HTTP(S) URL")
         if isinstance(answer, NetworkFailure):
             return answer
         return Page(url, answer.status, answer.headers, answer.text)

@@ -15,10 +15,10 @@ if TYPE_CHECKING:
 
 ACCOUNT_NOT_REGISTERED = Rule(
     "AccountNotRegistered",
-    summary="A ClusterIssuer gets no account at an ACME directory.",
+    summary="A ClusterIssuer cannot register an ACME account.",
     remediation=(
-        "cert-manager must reach that directory and trust its certificate, "
-        "and the authority must accept the account"
+        "Check that cert-manager can reach the ACME directory and trusts its certificate, "
+        "and that the CA accepts the account."
     ),
     failing="cert-manager does not trust the directory's certificate.",
     harmless="The issuer is Ready, with an account at that directory.",

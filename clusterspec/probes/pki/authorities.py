@@ -1,4 +1,4 @@
-"""The authorities that clients trust. Requests, handshakes, notifications, the browser and programs ask `trusted`."""
+"""The trusted CAs. All HTTP, TLS, browser and subprocess clients get them from `trusted`."""
 
 from __future__ import annotations
 
@@ -15,19 +15,19 @@ import certifi
 from clusterspec.probes import memory
 
 _OF_THIS_RUN = "CLUSTERSPEC_AUTHORITIES"
-"""A variable reaches the processes of a run. SSL_CERT_FILE would also change the command that `verify` runs."""
+"""Passes the CA file to a run's processes. SSL_CERT_FILE would also affect the command under `verify`."""
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _HASHED = re.compile(r"[0-9a-f]{8}\.\d+")
 """The only names that OpenSSL looks up in a folder of certificates."""
 
 Certificates = dict[bytes, bytes]
-"""Each in PEM, by that text without line breaks."""
+"""PEM certificates, keyed by their text without whitespace."""
 
 
 def trusted(roots: Path | None = None) -> Path:
-    """Return the PEM file of all authorities to trust.
+    """Return the PEM file of all trusted CAs.
 
-    That is the first of: `roots`; the file of `trusting`; this machine's, as OpenSSL finds them; Mozilla's.
+    In order of precedence: `roots`, the file passed to `trusting`, OpenSSL's system store, Mozilla's bundle.
     """
     if named := roots or os.environ.get(_OF_THIS_RUN):
         return Path(named)
@@ -38,7 +38,7 @@ def trusted(roots: Path | None = None) -> Path:
 
 @contextlib.contextmanager
 def trusting(file: Path) -> Generator[None]:
-    """Let this process and its children take the authorities of a PEM file for those of the machine."""
+    """Make this process and its children trust the CAs in a PEM file instead of the system's."""
     before = os.environ.get(_OF_THIS_RUN)
     os.environ[_OF_THIS_RUN] = str(file.absolute())
     try:
@@ -56,15 +56,15 @@ def extend_bundle(bundle: Path) -> Path:
 
 
 def added(roots: Path | None = None) -> bytes:
-    """Return in PEM what a program with built-in public authorities must be given: `roots`, or the private ones."""
+    """Return the extra CAs, in PEM, for a program with built-in public CAs: `roots`, or the private CAs."""
     public = {} if roots else certificates(Path(certifi.where()))
     return b"".join(text for key, text in certificates(trusted(roots)).items() if key not in public)
 
 
 def for_git(roots: Path | None = None) -> tuple[str, ...]:
-    """Return the assignments for `env` by which git trusts the same; none where the user has named no authority.
+    """Return `env` assignments that make git trust the same CAs; empty if the user configured none.
 
-    git reads the system's by itself, and a variable would override the user's own setting `http.sslCAInfo`.
+    git reads the system CAs by itself, and a variable would override the user's `http.sslCAInfo`.
     """
     variables = os.environ.keys()
     by_openssl = variables & {"SSL_CERT_FILE", "SSL_CERT_DIR"} and "GIT_SSL_CAINFO" not in variables
@@ -75,7 +75,7 @@ def for_git(roots: Path | None = None) -> tuple[str, ...]:
 def _of_this_machine(file: str | None, folder: str | None, _changed: tuple[int, ...]) -> Path:
     in_file, in_folder = certificates(Path(file)) if file else {}, Certificates()
     for entry in sorted(Path(folder).glob("*")) if folder else ():
-        # As OpenSSL does, pass over a link that is left of a removed certificate.
+        # Like OpenSSL, skip dangling links to removed certificates.
         with contextlib.suppress(OSError):
             in_folder |= certificates(entry) if _HASHED.fullmatch(entry.name) else {}
     if in_folder.keys() - in_file.keys():
@@ -84,5 +84,5 @@ def _of_this_machine(file: str | None, folder: str | None, _changed: tuple[int, 
 
 
 def certificates(file: Path) -> Certificates:
-    """Return those of a PEM file. Raises OSError."""
+    """Return the certificates in a PEM file. Raises OSError."""
     return {b"".join(text.split()): text + b"\n" for text in _CERTIFICATE.findall(memory.read(file))}

@@ -1,4 +1,4 @@
-"""Files of trusted authorities."""
+"""CA bundle files."""
 
 from __future__ import annotations
 

@@ -42,7 +42,7 @@ class Solver:
         return frozenset(each for each in ("DNS-01", "HTTP-01") if each in self.kind)
 
     def is_for(self, domain: str) -> bool:
-        """Tell whether it proves names of a domain."""
+        """Return whether the solver's selector covers a domain."""
         return not self.zones or any(f".{domain}".endswith(f".{zone}") for zone in self.zones)
 
     def __str__(self) -> str:
@@ -99,7 +99,7 @@ class CertificateResource:
     def __str__(self) -> str:
         state = "Ready" if self.ready else f"not Ready ({self.reason})"
         due = f", due {self.renewal:%Y-%m-%d %H:%M:%S}" if self.renewal else ""
-        ends = f", ends {self.not_after:%Y-%m-%d %H:%M:%S}" if self.not_after else ""
+        ends = f", expires {self.not_after:%Y-%m-%d %H:%M:%S}" if self.not_after else ""
         return f"{self.namespace}/{self.name} by {self.issuer}: {state}, revision {self.revision}{due}{ends}"
 
 
@@ -209,7 +209,7 @@ def _ready(item: JsonObject) -> tuple[bool, str]:
         if one.get("type") == "Ready":
             why = ": ".join(filter(None, [one.get("reason"), one.get("message")]))
             return one.get("status") == "True", why
-    return False, "no condition Ready"
+    return False, "no Ready condition"
 
 
 def _issuer(item: JsonObject) -> Issuer:

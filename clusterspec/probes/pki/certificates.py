@@ -58,7 +58,7 @@ class Pair:
         return self.private == self.certificate.public_key
 
     def __str__(self) -> str:
-        return f"{self.certificate}; the private key is that of {self.private[:16]}…"
+        return f"{self.certificate}; the private key belongs to public key {self.private[:16]}…"
 
 
 def pair(certificate: Path, key: Path) -> Pair:

@@ -1,4 +1,4 @@
-"""Until when the cluster's own certificates are valid: of its servers, of the operator, and of its authorities."""
+"""Expiry of the cluster's own certificates: servers, the kubeconfig client and CAs."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Validity:
 
     @classmethod
     def of(cls, owner: str, until: datetime) -> Validity:
-        """Return that of a certificate that expires at this time (UTC)."""
+        """Return the remaining validity of a certificate that expires at this time (UTC)."""
         return cls(owner, (until - datetime.now(UTC)).days)
 
     def __str__(self) -> str:
@@ -61,8 +61,8 @@ def of_the_operator(api: Api) -> tuple[Validity, ...]:
 
 
 def of_authorities(api: Api) -> tuple[Validity, ...]:
-    """Return the authorities that the API server trusts for clients and for its front proxy."""
-    found = part(api.get("the authorities of the API server", _AUTHENTICATION, optional=True) or {}, "data")
+    """Return the CAs that the API server trusts for clients and for its front proxy."""
+    found = part(api.get("the CAs of the API server", _AUTHENTICATION, optional=True) or {}, "data")
     return tuple(
         each
         for key, text in sorted(found.items())
@@ -72,7 +72,7 @@ def of_authorities(api: Api) -> tuple[Validity, ...]:
 
 
 def of_webhooks(api: Api) -> tuple[Validity, ...]:
-    """Return the authorities by which the API server verifies webhooks and aggregated APIs."""
+    """Return the CAs by which the API server verifies webhooks and aggregated APIs."""
     return tuple(
         each
         for owner, client in _clients(api)
@@ -82,7 +82,7 @@ def of_webhooks(api: Api) -> tuple[Validity, ...]:
 
 
 def _clients(api: Api) -> Iterator[tuple[str, JsonObject]]:
-    """Yield the object with the authority of each webhook and aggregated API."""
+    """Yield the name and the object holding `caBundle` for each webhook and aggregated API."""
     for plural in ("validatingwebhookconfigurations", "mutatingwebhookconfigurations"):
         for item in api.list(f"the {plural}", f"{_ADMISSION}/{plural}"):
             yield from ((each["name"], part(each, "clientConfig")) for each in parts(item, "webhooks"))

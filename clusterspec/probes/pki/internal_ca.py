@@ -15,16 +15,16 @@ _ISSUERS = "/apis/cert-manager.io/v1/clusterissuers"
 
 
 def roots(api: Api, namespace: str, issuer: str) -> bytes:
-    """Return the authority's certificate, PEM, from the Secret of its ClusterIssuer.
+    """Return the CA's certificate, PEM, from the Secret of its ClusterIssuer.
 
     namespace: cert-manager's, which has that Secret. The Secret of a server's certificate cannot be trusted for this:
-    a wrong certificate has its own authority beside it.
+    a wrong certificate has its own CA beside it.
 
     Raises:
         CannotObserve: the ClusterIssuer is not of kind CA, or its Secret is not readable.
 
     """
-    what = f"the authority of the issuer {issuer}"
+    what = f"the CA of the issuer {issuer}"
     found = api.get(what, f"{_ISSUERS}/{issuer}") or {}
     name = part(found, "spec", "ca").get("secretName")
     if not name:

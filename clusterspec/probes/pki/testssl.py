@@ -44,7 +44,7 @@ class Result:
 
     @property
     def check(self) -> str:
-        """Its id without the number of the certificate."""
+        """The check's ID without the number of the certificate."""
         return self.id.partition(" ")[0]
 
     @property
@@ -99,7 +99,7 @@ def scan(
 
 
 def parse(text: str) -> Report:
-    """Read its flat JSON; other text has no findings."""
+    """Parse testssl.sh's flat JSON. Any other text gives an empty report."""
     try:
         lines = listed(json.loads(text))
     except ValueError:

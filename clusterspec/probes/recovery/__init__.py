@@ -1,1 +1,1 @@
-"""What the next start of a pod and the next renewal of a certificate need."""
+"""Check the prerequisites for the next pod start and the next certificate renewal."""

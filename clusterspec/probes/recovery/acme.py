@@ -1,4 +1,4 @@
-"""An ACME account as its authority knows it (RFC 8555, 7.3.1), and what CAA records permit (RFC 8659)."""
+"""Look up an ACME account (RFC 8555, 7.3.1) and evaluate CAA records (RFC 8659)."""
 
 from __future__ import annotations
 
@@ -21,21 +21,21 @@ from clusterspec.probes.web import http
 
 _HEADERS = {name: HeaderParameter(name, "str") for name in ("nonce", "url")}
 _NONCES = 10
-"""An authority may reject any nonce."""
+"""The number of attempts, because a CA may reject any nonce."""
 _CRITICAL = 128
 _TAGS = frozenset({"issue", "issuewild", "iodef", "issuemail", "issuevmc", "contactemail", "contactphone"})
 
 
 @dataclass(frozen=True, slots=True)
 class Account:
-    """refusal: why the key could order nothing; "" if it can. identities: the authority's names in CAA records."""
+    """An ACME account. refusal: why it is unusable, or "". identities: the CA's names in CAA records."""
 
     refusal: str = ""
     identities: tuple[str, ...] = ()
 
 
 def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -> Account:  # noqa: FBT001 - as in `http`
-    """Look up the account of a private key; none is created. Raises CannotObserve if the authority is busy."""
+    """Look up the account of a private key; none is created. Raises CannotObserve if the CA is busy."""
     reply = http.get(vantage, directory, verify=verify)
     urls = (parsed(reply.body) if isinstance(reply, http.Response) else None) or {}
     if "newAccount" not in urls or "newNonce" not in urls:
@@ -88,7 +88,7 @@ def _refusal(vantage: Vantage, reply: http.Response | NetworkFailure) -> str:
 
 
 def is_permitted(records: Iterable[str], identities: Iterable[str], *, wildcard: bool) -> bool:
-    """Whether the CAA records of one name, each as '0 issue "ca.example"', permit an authority to issue."""
+    """Whether the CAA records of one name, each as '0 issue "ca.example"', permit a CA to issue."""
     by_tag: dict[str, set[str]] = {}
     for record in records:
         flags, tag, value = record.split(" ", 2)

@@ -1,4 +1,4 @@
-"""Which quota or webhook has refused the dry run of a workload's next pod."""
+"""Identify the quota or webhook that rejected the dry run of a workload's next pod."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.probes.workloads.rollouts import NextPod
 NEXT_POD_REFUSED = Rule(
     "NextPodRefused",
     summary="The API refuses the next pod of a workload in a dry run.",
-    remediation="Correct its pod template, so that the API accepts it.",
+    remediation="Correct the workload's pod template so that the API server accepts it.",
     failing="A webhook that was installed after the pods had started rejects their template.",
     harmless="The webhook exempts the namespace of the workload.",
 )
@@ -37,7 +37,7 @@ def webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
 
 def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
     """Yield the quota or the webhook that refuses a next pod, or else its workload."""
-    # They are listed only if one refuses, but a role must serve that day too.
+    # Webhooks are listed only after a rejection, but the RBAC role must always allow it.
     rights.need(*snapshots.rights_to_list(*_WEBHOOKS))
     configurations = cache(partial(snapshots.take, api, *_WEBHOOKS))
     for pod in (pod for pod in next_pods if pod.refused):

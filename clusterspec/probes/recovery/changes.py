@@ -1,7 +1,7 @@
-"""Values that a container read at its start, and that its next start would find changed: nothing has tried them.
+"""Find Secret and ConfigMap values that changed after a container read them, and are thus untested.
 
-The API tells only that a Secret or ConfigMap was written after the start. Whether the value differs is known from an
-earlier run, or else from the container's process on its node. Values are compared in memory, and never returned.
+The API shows only that the object was written after the container started. An earlier run, or else the container's
+process on its node, shows whether the value differs. Values are compared in memory and never returned.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from clusterspec.probes.vantage import Vantage
 
 CHANGED_SINCE_START = Rule(
     "ChangedSinceStart",
-    summary="A container runs with an earlier value of a Secret or ConfigMap, so no start has tried the present one.",
+    summary="A container runs with an earlier value of a Secret or ConfigMap, so the current value is untested.",
     remediation="Restore the value, or restart the workload while you can watch it.",
     failing="A key that a container has as a variable was emptied after its start.",
     harmless="The Secret was written again with the same value.",
@@ -46,7 +46,7 @@ case $2 in
 esac 2>/dev/null || :
 """
 _STAMP = re.compile(r"\.\.(\d{4})_(\d\d)_(\d\d)_(\d\d)_(\d\d)_(\d\d)")
-"""The folder that a kubelet writes anew, in UTC, whenever the content of a volume changes."""
+"""The UTC-stamped directory that the kubelet recreates whenever a volume's content changes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,17 +65,17 @@ class Value:
 
     @property
     def name(self) -> str:
-        """Its name among all values, which a restart of the container changes."""
+        """A unique key for this value, which changes when the container restarts."""
         return f"{self.container_id[:12]} {self.source} {self.key}"
 
     @property
     def fingerprint(self) -> str:
-        """Changes with the value, and says nothing about that of another container."""
+        """A digest of the value, salted with the container ID."""
         return digest(self.container_id.encode() + self.content)
 
 
 def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
-    """Yield what the containers of workloads have read, except files that their pods follow."""
+    """Yield the values that workload containers read at startup, except files that they reload."""
     objects = snapshots.take(api, "Pod", "Secret", "ConfigMap")
     for pod in running_pods(objects):
         owner = next((one.workload for one in templates if one.owns(pod)), None)
@@ -98,7 +98,7 @@ def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
             process = (pod["spec"]["nodeName"], status.get("containerID", "").rpartition("/")[2], started)
             read = {key: each for key, each in values_of(source).items() if reading.key in {"", key}}
             if reading.how != "folder" or not any(map(_FOLLOWED.search, read.values())):
-                # Unseal keys are tried, by `unseal`.
+                # The `unseal` module tests unseal keys.
                 for key, content in (each for each in read.items() if "unseal" not in each[0]):
                     yield Value(owner, *process, reading, ref_of(source), key, _written(source), content)
 
@@ -152,12 +152,12 @@ def _differs(one: Value, on_node: Callable[..., str]) -> bool:
 
 
 def _finding(changed: Sequence[Value]) -> Finding:
-    # Of a folder, the kubelet tells only that some file is new.
+    # For a directory mount, the kubelet shows only that some file changed.
     one, keys = changed[0], " or ".join(sorted({each.key for each in changed}))
     return Finding.of(
         CHANGED_SINCE_START,
         one.source,
-        f"{one.workload} runs with an earlier value of {keys}: no start has tried the present one"
+        f"{one.workload} runs with an earlier value of {keys}: no container has started with the current value"
         + ", which is empty" * (not any(each.content for each in changed)),
         f"written at {one.written}; the container {one.reading.container} reads it as a {one.reading.how}",
         remediation=f"Restore the value, or restart {one.workload} while you can watch it.",

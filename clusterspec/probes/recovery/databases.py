@@ -1,7 +1,8 @@
-"""Whether the password in a database's Secret still opens it.
+"""Check that a database still accepts the password in its Secret.
 
-A database takes its password from the environment only when its folder is new, and clients keep their connections. The
-server's own client logs in at the pod's address, since loopback is often trusted; it gets the password on its input.
+A database reads the password from the environment only when it initialises its data directory, and clients keep their
+connections. The check runs the server's own client against the pod IP, since loopback is often trusted, and passes
+the password on stdin.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ PASSWORD_REJECTED = Rule(
     "PasswordRejected",
     summary="A database rejects the password in its Secret, so no client could start.",
     remediation="Restore the password, or set the new one in the database.",
-    failing="The Secret got a new password after PostgreSQL had made its folder.",
+    failing="The Secret got a new password after PostgreSQL had initialised its data directory.",
     harmless="The password was changed in the Secret and in the database.",
 )
 _MYSQL = (
@@ -69,7 +70,7 @@ def logins(api: Api) -> list[Login]:
 
 
 def logins_by(api: Api, namespace: str, secret: str) -> list[Login]:
-    """Return those that have it from this Secret, which is the only one that is read."""
+    """Return the logins whose password comes from this Secret. No other Secret is read."""
     place = f"/api/v1/namespaces/{namespace}"
     pods = api.list(f"the pods of {namespace}", f"{place}/pods")
     found = api.get(f"the Secret {namespace}/{secret}", f"{place}/secrets/{secret}", optional=True)
@@ -113,7 +114,7 @@ def accepts(login: Login, password: bytes, place: Vantage) -> bool:
 
 
 def _refusal(login: Login, place: Vantage) -> str:
-    """Return the database's words if it refuses the password; "" if it accepts it."""
+    """Return the database's error if it refuses the password; "" if it accepts it."""
     server = f"the database {login.namespace}/{login.pod}/{login.container}"
     with refusals.attempt(refusals.Credential(server, login.password.hex())) as attempt:
         if attempt.earlier:

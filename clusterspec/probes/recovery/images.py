@@ -1,4 +1,4 @@
-"""Whether the images of workloads can still be pulled: a node that has one hides that its registry has not.
+"""Check that workload images can still be pulled. A node's cache can hide a missing image.
 
 The registry itself is asked for the manifest (HEAD, which Docker Hub does not count as a pull), with the workload's
 pull secrets. A mirror is not asked, because it is a cache.
@@ -38,21 +38,21 @@ IMAGE_NOT_FOUND = Rule(
         "The registry no longer has the image of a pod template, so only a node that has it can start the pod. "
         "`cluster.preloaded_images` lists those that are meant to be only on the nodes."
     ),
-    remediation="Push the image again, name one that exists, or renew the pull secret.",
+    remediation="Push the image again, use an image that exists, or renew the pull secret.",
     failing="The tag of a running Deployment was deleted in its registry.",
     harmless="The image is in no registry by design, and loaded on every node that the pod may use.",
 )
 IMAGE_PULL_DENIED = Rule(
     "ImagePullDenied",
     summary="The registry refuses the pull secrets of a pod template.",
-    remediation="Push the image again, name one that exists, or renew the pull secret.",
+    remediation="Push the image again, use an image that exists, or renew the pull secret.",
     failing="The token in the pull secret of a running Deployment was revoked.",
     harmless="The first of two pull secrets is refused, and the second is accepted.",
 )
 REGISTRY_UNREACHABLE = Rule(
     "RegistryUnreachable",
-    summary="The registry of the image of a pod template does not answer.",
-    remediation="Push the image again, name one that exists, or renew the pull secret.",
+    summary="The registry of a workload's image is unreachable.",
+    remediation="Push the image again, use an image that exists, or renew the pull secret.",
     failing="The name of the registry no longer resolves.",
     harmless="The registry answers a node, but not the workstation.",
 )
@@ -64,7 +64,7 @@ _TYPES = (
     "application/vnd.docker.distribution.manifest.v2+json",
 )
 _LISTED = 50
-"""A kubelet lists so many images at most, by default."""
+"""The kubelet's default limit on the images listed in a node's status."""
 _DENIED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _BY_STATUS = {401: IMAGE_PULL_DENIED, 403: IMAGE_PULL_DENIED, 404: IMAGE_NOT_FOUND}
 
@@ -128,7 +128,7 @@ class Registries:
                 "Accept": ", ".join(_TYPES),
                 **({"Authorization": authorization} if authorization else {}),
             }
-            if not login:  # nodes may trust authorities that this machine does not
+            if not login:  # nodes may trust CAs that this machine does not
                 return anonymous.request(place, method, url, headers=headers, server=server)
             verify = self.roots(urlsplit(url).hostname or "")
             return http.request(place, method, url, headers=headers, verify=verify, server=server)
@@ -185,7 +185,7 @@ def unpullable(
 ) -> list[Finding]:
     """Return the images that a next pod would not get. preloaded: patterns of images that no registry has.
 
-    judged: returns those of the answers that count.
+    judged: returns the responses to evaluate.
 
     Raises:
         CannotObserve: there is no finding, and a registry is busy or limits the rate.

@@ -1,4 +1,4 @@
-"""What the next renewal of each Certificate needs: its issuer, the ACME account, a solver that may write, and CAA.
+"""Check the prerequisites for renewing each Certificate: issuer, ACME account, solver and CAA.
 
 An issuer stays Ready long after any of these is gone. Nothing is ordered, and no zone is changed.
 """
@@ -36,44 +36,44 @@ from clusterspec.probes.web import http
 ISSUER_MISSING = Rule(
     "IssuerMissing",
     summary="The issuer of a Certificate does not exist, so its next renewal will fail.",
-    remediation="Name an issuer that exists.",
+    remediation="Set issuerRef to an existing issuer.",
     failing="The ClusterIssuer of a valid Certificate was deleted.",
     harmless="The Certificate names an external issuer of another API group.",
 )
 SECRET_MISSING = Rule(
     "SecretMissing",
     summary="An issuer lacks a Secret, or a key of one, that the next renewal needs.",
-    remediation="Restore it.",
+    remediation="Restore the Secret or its missing key.",
     failing="The Secret with the key of a Ready issuer's solver was deleted.",
     harmless="The Secret of a ClusterIssuer is in the namespace of cert-manager, not in that of the Certificate.",
 )
 ACME_ACCOUNT_UNUSABLE = Rule(
     "AcmeAccountUnusable",
     summary="The ACME server does not accept the account of an issuer.",
-    remediation="Correct the server, or delete the Secret of the account's key to register anew.",
+    remediation="Correct the ACME server URL, or delete the account key Secret to register again.",
     failing="The account of a Ready issuer was deactivated.",
     harmless="The server rejects a nonce once, and then knows the account.",
 )
 NO_SOLVER = Rule(
     "NoSolver",
-    summary="No solver of its issuer is for a name of a Certificate.",
+    summary="None of the issuer's solvers matches one of a Certificate's DNS names.",
     remediation="Add a solver, or widen a selector.",
     failing="A Certificate has a wildcard, and its issuer solves only by HTTP.",
-    harmless="The selector of one solver leaves the name out, and another solver has none.",
+    harmless="One solver's selector excludes the name, but another solver has no selector.",
 )
 SOLVER_REFUSED = Rule(
     "SolverRefused",
     summary="The DNS server does not let a solver write the record of a challenge.",
-    remediation="Give the solver the address and the present key of the DNS server.",
+    remediation="Give the solver the address and the current key of the DNS server.",
     failing="The TSIG key was replaced on the server, but not in the solver's Secret.",
     harmless="The server accepts the key, and refuses the trial update only for its prerequisite.",
 )
 CAA_FORBIDS = Rule(
     "CaaForbids",
-    summary="The CAA records of a name do not permit the authority of its issuer.",
-    remediation="Add the authority to the CAA records.",
-    failing="The zone permits only another authority.",
-    harmless="The zone permits only another authority, but the name has records of its own that permit this one.",
+    summary="The CAA records of a name do not permit the CA of its issuer.",
+    remediation="Add the CA to the CAA records.",
+    failing="The zone permits only another CA.",
+    harmless="The zone permits only another CA, but the name has records of its own that permit this one.",
 )
 CHALLENGE_DIVERTED = Rule(
     "ChallengeDiverted",
@@ -83,14 +83,14 @@ CHALLENGE_DIVERTED = Rule(
     harmless="The alias comes from a wildcard, which the record of the challenge will hide.",
 )
 KINDS = ("Certificate", "Issuer", "ClusterIssuer", "Secret", "Service")
-"""Those that `obstacles` reads."""
+"""The kinds that `obstacles` reads."""
 _TSIG = {"HMACMD5": "hmac-md5.sig-alg.reg.int", "HMACSHA1": "hmac-sha1"}
 _OWN = {"", "cert-manager.io"}
 
 
 @dataclass(frozen=True, slots=True)
 class Surroundings:
-    """From where a renewal is tried.
+    """The vantage points and settings for the renewal checks.
 
     namespace: cert-manager's, which has the Secrets of ClusterIssuers. inside: a node.
     ask: returns the public answer for a name and a type.
@@ -168,7 +168,7 @@ class _Issuer:
             for name in dict.fromkeys(filter(None, (*(spec.get("dnsNames") or ()), spec.get("commonName")))):
                 solver = _solver(parts(settings, "solvers"), certificate, name)
                 if solver is None:
-                    message = f"no solver of {ref_of(self.item)} is for {name}"
+                    message = f"no solver of {ref_of(self.item)} matches {name}"
                     yield Finding.of(NO_SOLVER, ref_of(certificate), message)
                     continue
                 if "dns01" in solver and all(solver is not each for each, _ in used):
@@ -192,7 +192,7 @@ class _Issuer:
             if records := self._ask(domain, "CAA").data("CAA"):
                 host = urlsplit(str(self.item["spec"]["acme"]["server"])).hostname or ""
                 if not acme.is_permitted(records, identities or _upwards(host), wildcard=name != plain):
-                    message = f"it does not permit {host} to issue for the names below it"
+                    message = f"the record does not permit {host} to issue for the names below it"
                     evidence = (*records, f"the issuer: {ref_of(self.item)}")
                     yield Finding.of(CAA_FORBIDS, Ref("DNS", "", f"record {domain} CAA"), message, *evidence)
                 break
@@ -202,7 +202,7 @@ class _Issuer:
             # The challenge's own record will hide a wildcard.
             if alias and alias != self._ask(f"_clusterspec-absent.{plain}", "CNAME").data("CNAME"):
                 message = (
-                    f"it leads the challenge of {ref_of(certificate)} to {alias[0]}, where no solver writes"
+                    f"the record redirects the challenge of {ref_of(certificate)} to {alias[0]}, where no solver writes"
                 )
                 yield Finding.of(CHALLENGE_DIVERTED, Ref("DNS", "", f"record {challenge} CNAME"), message)
 
@@ -217,7 +217,7 @@ class _Issuer:
         return self._by_update(by_update, zone) if by_update else self._by_api(config, zone)
 
     def _place(self, host: str) -> Vantage:
-        """A node, which does not resolve the names of Services."""
+        """Return a node vantage pinned to the host's ClusterIP, because nodes cannot resolve Service names."""
         name, _, rest = host.partition(".")
         service = self.objects.get(Ref("Service", rest.partition(".")[0] or self.around.namespace, name))
         address = part(service, "spec").get("clusterIP", "None")

@@ -30,7 +30,7 @@ _OF_LOST_NODES = frozenset(
 """The taints that a node has while it is not Ready."""
 _ROUNDING = 1e-6
 _Terms = Sequence[tuple[JsonObject, set[str | None]]]
-"""The terms of an affinity, each with the places of the pods that it selects."""
+"""The terms of an affinity, each with the topology domains of the pods that it selects."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +45,7 @@ class Pod:
 
     @classmethod
     def of(cls, namespace: str, pod: JsonObject, claims: Sequence[str]) -> Pod:
-        """Return that of a pod or a template."""
+        """Build the scheduler's view of a pod or pod template."""
         return cls(namespace, labels_of(pod), part(pod, "spec"), claims, _requests(pod))
 
 
@@ -88,7 +88,7 @@ class Cluster:
         self._changed = {lost, *gone.values()}
 
     def place(self, pod: Pod) -> dict[str, str]:
-        """Put a pod on a node; if none accepts it, return the reason of each."""
+        """Schedule a pod. If no node accepts it, return each node's reason."""
         reasons: dict[str, str] = {}
         avoided, wanted = (
             [(term, self._domains(pod, term)) for term in parts(pod.spec, "affinity", kind, _REQUIRED)]
@@ -128,7 +128,7 @@ class Cluster:
         if ports and (taken := ports & {port for other in self.pods[name] for port in _ports(other.spec)}):
             yield f"the host port {min(taken)} is taken"
         for term, domains in avoided:
-            # By these keys it avoids only pods of its own version.
+            # With matchLabelKeys, a pod avoids only pods of its own revision.
             if "matchLabelKeys" not in term and self._domain(name, term) in domains - {None}:
                 yield "its anti-affinity excludes a pod that is there"
         for term, domains in wanted:
@@ -147,7 +147,7 @@ class Cluster:
         )
         volume = part(self.objects.get(Ref("PersistentVolume", "", bound)), "spec") if bound else {}
         if not _is_among(node, part(volume, "nodeAffinity", "required")):
-            yield f"the volume of the claim {claim} is elsewhere"
+            yield f"the volume of PVC {claim} is on another node"
         if driver := part(volume, "csi").get("driver"):
             registered = parts(self.objects.get(Ref("CSINode", "", name_of(node))), "spec", "drivers")
             if self.objects.all("CSINode") and driver not in {each["name"] for each in registered}:
@@ -157,7 +157,7 @@ class Cluster:
         return labels_of(self.nodes[node]).get(term["topologyKey"])
 
     def _domains(self, pod: Pod, term: JsonObject) -> set[str | None]:
-        """The places of the pods that a term of an affinity selects."""
+        """The topology domains of the pods that a term of an affinity selects."""
         anywhere, namespaces = "namespaceSelector" in term, term.get("namespaces") or [pod.namespace]
         return {
             self._domain(node, term)
@@ -191,7 +191,7 @@ def admitted(template: JsonObject, runtime_class: JsonObject, own: Iterable[Json
 
 
 def infeasible_resize(pod: JsonObject) -> JsonObject | None:
-    """Return the condition by which the kubelet refuses a resize in place for good; None if it does not."""
+    """Return the condition by which the kubelet refuses an in-place resize permanently; None if it does not."""
     for condition in parts(pod, "status", "conditions"):
         if (condition.get("type"), condition.get("reason")) == ("PodResizePending", "Infeasible"):
             return condition
@@ -200,7 +200,7 @@ def infeasible_resize(pod: JsonObject) -> JsonObject | None:
 
 
 def objections(spec: JsonObject, node: JsonObject) -> Iterator[str]:
-    """Yield why a node is not for a pod, whatever else runs there: its name, its labels and its taints."""
+    """Yield the reasons why a node's name, labels or taints exclude a pod."""
     if spec.get("nodeName") not in {None, "", name_of(node)}:
         yield f"its nodeName is {spec['nodeName']}"
     for key, value in part(spec, "nodeSelector").items():
@@ -263,7 +263,7 @@ def _requests(pod: JsonObject) -> dict[str, float]:
 
 
 def _of_container(pod: JsonObject, container: JsonObject) -> dict[str, float]:
-    """During a resize the scheduler counts the larger of the wish and the state; of an infeasible one, the state."""
+    """Return a container's requests. A resize counts the larger of spec and status; if infeasible, status."""
     # A limit is the default request.
     counted = [{**part(container, "resources", "limits"), **part(container, "resources", "requests")}]
     for status in (

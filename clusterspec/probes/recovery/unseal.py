@@ -28,16 +28,16 @@ from clusterspec.probes.secret_stores.vault_reader import Reader
 UNSEAL_KEY_MISSING = Rule(
     "UnsealKeyMissing",
     summary="The Secret with the unseal keys has fewer of them than Vault needs.",
-    remediation="Store Vault's present keys in the Secret before a server restarts, or rekey Vault while it runs.",
-    failing="It has two shares, and the threshold is three.",
-    harmless="It has three of five shares, and the threshold is three.",
+    remediation="Store Vault's current keys in the Secret before a server restarts, or rekey Vault while it runs.",
+    failing="The Secret has two shares, and the threshold is three.",
+    harmless="The Secret has three of five shares, and the threshold is three.",
 )
 UNSEAL_KEY_WRONG = Rule(
     "UnsealKeyWrong",
     summary="A stored unseal key would not unseal Vault, so a restarted server stays sealed.",
-    remediation="Store Vault's present keys in the Secret before a server restarts, or rekey Vault while it runs.",
+    remediation="Store Vault's current keys in the Secret before a server restarts, or rekey Vault while it runs.",
     failing="Vault was rekeyed, and the Secret has the earlier shares.",
-    harmless="The Secret also has the root token, which is no share.",
+    harmless="The Secret also has the root token, which is not a key share.",
 )
 KINDS = frozenset({"shamir", "static"})
 """The seals whose keys the cluster can hold."""
@@ -49,7 +49,7 @@ _LOW = 0x7F
 
 @dataclass(frozen=True, slots=True)
 class Sealed:
-    """A text and the same as the seal has encrypted it. threshold: the number of shares that make its key."""
+    """A plaintext and its encryption by the seal. threshold: the number of key shares required."""
 
     kind: str
     threshold: int
@@ -88,7 +88,7 @@ def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) 
     }
     if len(keys) < sealed.threshold:
         held = "does not exist" if values is None else f"has {len(keys)} unseal keys"
-        return [Finding.of(UNSEAL_KEY_MISSING, secret, f"it {held}, and Vault needs {sealed.threshold}")]
+        return [Finding.of(UNSEAL_KEY_MISSING, secret, f"the Secret {held}, and Vault needs {sealed.threshold}")]
     chosen = itertools.islice(itertools.combinations(keys, sealed.threshold), _COMBINATIONS)
     opening = {
         name for names in chosen if _opens(sealed, _combined([keys[one] for one in names])) for name in names
@@ -101,7 +101,7 @@ def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) 
 
 
 def _decoded(value: bytes) -> bytes:
-    """A key as it is, or from hexadecimal digits or base64."""
+    """Decode a raw, hexadecimal or base64 key."""
     if len(value) != _KEY:
         with suppress(ValueError):
             return bytes.fromhex(value.decode())

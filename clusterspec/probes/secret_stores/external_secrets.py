@@ -144,7 +144,7 @@ def _ready(item: JsonObject) -> tuple[bool, str]:
         if one.get("type") == "Ready":
             why = ": ".join(filter(None, [one.get("reason"), one.get("message")]))
             return one.get("status") == "True", why
-    return False, "no condition Ready"
+    return False, "no Ready condition"
 
 
 def _store(kind: str, item: JsonObject) -> Store:

@@ -1,4 +1,4 @@
-"""Secrets that the form of a text gives away."""
+"""Recognise secrets in text by their format."""
 
 from __future__ import annotations
 
@@ -29,5 +29,5 @@ def holds_secret(value: str) -> bool:
 
 
 def captured(pattern: re.Pattern[str], value: str) -> list[str]:
-    """What the groups of a pattern capture, in each of its matches."""
+    """Return the first nonempty group of each match of a pattern."""
     return [next(filter(None, found.groups())) for found in pattern.finditer(value)]
