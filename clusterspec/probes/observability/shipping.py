@@ -98,7 +98,7 @@ PRINTS_LONG = (
 _NUMBERED = re.compile(r"numbered line (\d+) ends")
 _SKEW = 600.0
 """Seconds by which a window is widened, for a node whose clock is off."""
-_ON_THEIR_WAY = 10.0
+_TRANSIT_SECONDS = 10.0
 _LIMITED = re.compile(r"rate.?limit|throttl|\b429\b|too many requests", re.IGNORECASE)
 _WITHOUT_LOG = frozenset({HTTPStatus.BAD_REQUEST, HTTPStatus.NOT_FOUND, HTTPStatus.INTERNAL_SERVER_ERROR})
 """The API server's answers for a container that has not started, a pod that is gone, and a node that is down."""
@@ -148,40 +148,46 @@ class Pipeline:
 
     def numbered(self, printed: Printed, count: int, now: float) -> Iterator[Finding]:
         """Yield findings for numbered test lines that are mislabelled, lost or duplicated."""
-        found = self.lines(printed, now)
+        stored_lines = self.lines(printed, now)
         nodes = {pod: node for node, pod in printed.pods.items()}
-        for line in found:
+        for line in stored_lines:
             if nodes.get(line.labels.get(self.labels.pod, ""), "?") != line.labels.get(self.labels.node):
                 wanted = f"{self.labels.pod} and {self.labels.node}"
-                said = f"a line lacks its pod and node in {wanted}; it has {', '.join(sorted(line.labels))}"
-                yield Finding.of(WRONG_LABELS, self._object, said)
+                message = (
+                    f"a line lacks its pod and node in {wanted}; it has {', '.join(sorted(line.labels))}"
+                )
+                yield Finding.of(WRONG_LABELS, self._object, message)
                 return
         for node, pod in printed.pods.items():
-            own = (line.text for line in found if line.labels[self.labels.pod] == pod)
-            numbers = Counter(int(number) for text in own for number in _NUMBERED.findall(text))
+            texts = (line.text for line in stored_lines if line.labels[self.labels.pod] == pod)
+            numbers = Counter(int(number) for text in texts for number in _NUMBERED.findall(text))
             if lost := sum(number not in numbers for number in range(1, count + 1)):
-                yield self._lost(printed, node, now, f"{lost} of {count} lines from {node} are missing")
+                yield self._report_lost(
+                    printed, node, now, f"{lost} of {count} lines from {node} are missing"
+                )
             if doubled := sum(times > 1 for times in numbers.values()):
-                said = f"{doubled} of {count} lines from {node} are there more than once"
-                yield Finding.of(LINES_DOUBLED, self._object, said)
+                message = f"{doubled} of {count} lines from {node} are there more than once"
+                yield Finding.of(LINES_DOUBLED, self._object, message)
 
     def long(self, printed: Printed, now: float) -> Iterator[Finding]:
         """Yield what is wrong with `TRACE` and `LONG` from the one pod. The trace may be one entry or several."""
-        found, (node,) = self.lines(printed, now), printed.pods
-        times = [[one.at for one in found if wanted in one.text] for wanted in TRACE]
+        stored_lines, (node,) = self.lines(printed, now), printed.pods
+        times = [[line.at for line in stored_lines if wanted in line.text] for wanted in TRACE]
         if not all(times):
-            yield self._lost(printed, node, now, f"lines of a stack trace from {node} are missing")
-        elif any(len(each) > 1 for each in times) or times != sorted(times):
-            said = "the lines of a stack trace are duplicated or out of order"
-            yield Finding.of(LINES_MIXED, self._object, said)
-        elif not any(LONG in one.text for one in found):
-            yield self._cut(printed, node, now, [len(one.text) for one in found if LONG[:50] in one.text])
+            yield self._report_lost(printed, node, now, f"lines of a stack trace from {node} are missing")
+        elif any(len(timestamps) > 1 for timestamps in times) or times != sorted(times):
+            message = "the lines of a stack trace are duplicated or out of order"
+            yield Finding.of(LINES_MIXED, self._object, message)
+        elif not any(LONG in line.text for line in stored_lines):
+            yield self._report_truncated(
+                printed, node, now, [len(line.text) for line in stored_lines if LONG[:50] in line.text]
+            )
 
-    def _cut(self, printed: Printed, node: str, now: float, lengths: Sequence[int]) -> Finding:
+    def _report_truncated(self, printed: Printed, node: str, now: float, lengths: Sequence[int]) -> Finding:
         if not lengths:
-            return self._lost(printed, node, now, f"a line of 100 KB from {node} is missing")
-        said = f"a line of {len(LONG)} characters was truncated to {lengths[0]} characters"
-        return Finding.of(LINE_CUT, self._object, said)
+            return self._report_lost(printed, node, now, f"a line of 100 KB from {node} is missing")
+        message = f"a line of {len(LONG)} characters was truncated to {lengths[0]} characters"
+        return Finding.of(LINE_CUT, self._object, message)
 
     def absent(self, pods: Collection[JsonObject], now: float) -> Iterator[Finding]:
         """Yield each namespace that is not in the store, although one of these pods has printed in the last hour."""
@@ -197,8 +203,8 @@ class Pipeline:
             ):
                 missing[namespace] = pod["metadata"]["name"]
         for namespace, name in missing.items():
-            said = f"its pod {name} has printed in the last hour, and {self.store.server.object} has no line of it"
-            yield Finding.of(NOT_COLLECTED, Ref("Namespace", "", namespace), said)
+            message = f"its pod {name} has printed in the last hour, and {self.store.server.object} has no line of it"
+            yield Finding.of(NOT_COLLECTED, Ref("Namespace", "", namespace), message)
         if not stored and not missing:
             yield Finding.of(
                 NOT_COLLECTED,
@@ -212,14 +218,14 @@ class Pipeline:
         namespace, _, name = (self.collector or "").partition("/")
         return Ref("DaemonSet", namespace, name) if self.collector else self.store.server.object
 
-    def _lost(self, printed: Printed, node: str, now: float, said: str) -> Finding:
+    def _report_lost(self, printed: Printed, node: str, now: float, message: str) -> Finding:
         """Return the finding for missing lines. Skip the diagnosis while they may still be in transit."""
-        if now - printed.since > _ON_THEIR_WAY:
+        if now - printed.since > _TRANSIT_SECONDS:
             with contextlib.suppress(CannotObserve):
-                return self._cause(printed, node, said)
-        return Finding.of(LINES_LOST, self._object, said)
+                return self._diagnose_loss(printed, node, message)
+        return Finding.of(LINES_LOST, self._object, message)
 
-    def _cause(self, printed: Printed, node: str, said: str) -> Finding:
+    def _diagnose_loss(self, printed: Printed, node: str, message: str) -> Finding:
         """Determine whether the store rejected the lines or the collector did not send them."""
         server = self.store.server
         usage = (
@@ -231,36 +237,42 @@ class Pipeline:
             return next(retention.cramped(usage, 0.0))
         pod = self._collector_on(node)
         if self.collector and (pod is None or not is_ready(pod)):
-            return Finding.of(COLLECTOR_DOWN, self._object, f"{said}, where the collector has no ready pod")
+            return Finding.of(
+                COLLECTOR_DOWN, self._object, f"{message}, where the collector has no ready pod"
+            )
         refused = sorted(
-            why for why, count in self.store.dropped().items() if count > printed.dropped.get(why, 0)
+            reason for reason, count in self.store.dropped().items() if count > printed.dropped.get(reason, 0)
         )
         if refused:
-            said = f"{said}; the store refuses lines: {', '.join(refused)}"
+            message = f"{message}; the store refuses lines: {', '.join(refused)}"
             if _LIMITED.search(" ".join(refused)):
-                return Finding.of(RATE_LIMITED, server.object, said, remediation="Raise that limit.")
-            return Finding.of(LINES_REFUSED, server.object, said)
+                return Finding.of(RATE_LIMITED, server.object, message, remediation="Raise that limit.")
+            return Finding.of(LINES_REFUSED, server.object, message)
         log = "\n".join(container_logs(self.api, pod, "sinceSeconds=180&tailLines=200")) if pod else ""
         troubles = [line[:300] for line in log.splitlines() if _TROUBLE.search(line)]
         if limited := [line for line in troubles if _LIMITED.search(line)] or self._limits_reached(pod):
-            return Finding.of(RATE_LIMITED, self._object, said, *limited[-1:])
-        return Finding.of(LINES_LOST, self._object, said, *troubles[-3:])
+            return Finding.of(RATE_LIMITED, self._object, message, *limited[-1:])
+        return Finding.of(LINES_LOST, self._object, message, *troubles[-3:])
 
     def _limits_reached(self, pod: JsonObject | None) -> list[str]:
         """Return the collector's own counters of a rate limit that are not 0."""
-        ports = [port for one in parts(pod or {}, "spec", "containers") for port in parts(one, "ports")]
+        ports = [
+            port for container in parts(pod or {}, "spec", "containers") for port in parts(container, "ports")
+        ]
         if pod is None or not ports:
             return []
         inside = Forwarded(self.api, pod["metadata"]["namespace"], pod["metadata"]["name"])
         try:
-            own = Server(self._object, inside, f"http://localhost:{ports[0]['containerPort']}").metrics()
+            metrics = Server(self._object, inside, f"http://localhost:{ports[0]['containerPort']}").metrics()
         except Failed:
             return []
         return [
-            f"{name} is {one.value:g}"
-            for name, samples in own.items()
-            for one in samples
-            if name.endswith("_total") and one.value and _LIMITED.search(f"{name} {one.labels.get('reason')}")
+            f"{name} is {sample.value:g}"
+            for name, samples in metrics.items()
+            for sample in samples
+            if name.endswith("_total")
+            and sample.value
+            and _LIMITED.search(f"{name} {sample.labels.get('reason')}")
         ]
 
     def _collector_on(self, node: str) -> JsonObject | None:
@@ -269,12 +281,12 @@ class Pipeline:
         namespace, _, name = self.collector.partition("/")
         path = f"/api/v1/namespaces/{namespace}/pods"
         pods = self.api.list(f"the pods on {node}", path, fieldSelector=f"spec.nodeName={node}")
-        own = [
-            one
-            for one in pods
-            if any(each["name"] == name for each in parts(one, "metadata", "ownerReferences"))
+        collectors = [
+            pod
+            for pod in pods
+            if any(owner["name"] == name for owner in parts(pod, "metadata", "ownerReferences"))
         ]
-        return max(own, key=is_ready, default=None)
+        return max(collectors, key=is_ready, default=None)
 
 
 def running(api: Api) -> list[JsonObject]:

@@ -58,39 +58,39 @@ def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
     ingresses = api.list("the ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses")
     http_routes = custom(api, "gateway.networking.k8s.io/v1", "httproutes")
     services = api.list("the services", f"/api/v1/namespaces/{namespace}/services")
-    found = (
-        *(each for one in ingresses for each in _of_ingress(one)),
+    exposed = (
+        *(entrance for ingress in ingresses for entrance in _list_ingress_addresses(ingress)),
         *(
-            each
-            for one in http_routes
-            if one["metadata"]["namespace"] == namespace
-            for each in _of_route(one)
+            entrance
+            for route in http_routes
+            if route["metadata"]["namespace"] == namespace
+            for entrance in _list_route_addresses(route)
         ),
-        *(each for one in services for each in _of_service(one, node)),
+        *(entrance for service in services for entrance in _list_service_addresses(service, node)),
     )
-    return tuple(dict.fromkeys(found))
+    return tuple(dict.fromkeys(exposed))
 
 
 def open_to_all(
     product: str, server: Server, among: Iterable[Entrance], *, internet: Vantage, lan: Vantage
 ) -> Iterator[Finding]:
     """Yield findings for addresses that serve data anonymously. Raises `Failed` if the control query fails."""
-    path, mark = QUESTIONS[product]
-    if not _has_data(witness := server.ask(path), mark):
-        raise server.unusable(path, witness)
+    path, marker = QUESTIONS[product]
+    if not _has_data(control := server.ask(path), marker):
+        raise server.unusable(path, control)
     tenant = {name: value for name, value in server.headers.items() if name in _TENANT}
 
-    def ask(entrance: Entrance) -> bool:
-        place = internet if entrance.public else lan
+    def serves_data(entrance: Entrance) -> bool:
+        vantage = internet if entrance.public else lan
         # The request holds no secret, and an anonymous client would ignore certificate errors.
         return _has_data(
-            http.get(place, entrance.url + path, verify=False, headers=tenant, timeout=5.0), mark
+            http.get(vantage, entrance.url + path, verify=False, headers=tenant, timeout=5.0), marker
         )
 
-    for entrance, answers in at_once(ask, among, most=8).items():
-        if answers:
-            said = f"{entrance.url}{path} answers without a login, with the data of {server.object}"
-            yield Finding.of(OPEN_TO_STRANGERS, entrance.object, said)
+    for entrance, is_open in at_once(serves_data, among, most=8).items():
+        if is_open:
+            message = f"{entrance.url}{path} answers without a login, with the data of {server.object}"
+            yield Finding.of(OPEN_TO_STRANGERS, entrance.object, message)
 
 
 def _has_data(reply: object, mark: str) -> bool:
@@ -99,14 +99,14 @@ def _has_data(reply: object, mark: str) -> bool:
     return reply.text.startswith(("{", "[")) and mark in reply.text
 
 
-def _named(kind: str, item: JsonObject) -> Ref:
+def _build_ref(kind: str, item: JsonObject) -> Ref:
     return Ref(kind, item["metadata"]["namespace"], item["metadata"]["name"])
 
 
-def _websites(name: Ref, hosts: Iterable[str], paths: Iterable[str]) -> Iterator[Entrance]:
+def _list_web_addresses(name: Ref, hosts: Iterable[str], paths: Iterable[str]) -> Iterator[Entrance]:
     # What follows a bracket is a regular expression.
     prefixes = [path.partition("(")[0].rstrip("/") for path in paths] or [""]
-    for host in (one for one in hosts if one and "*" not in one):
+    for host in (host for host in hosts if host and "*" not in host):
         yield from (
             Entrance(name, f"{scheme}://{host}{path}", public=True)
             for scheme in ("https", "http")
@@ -114,26 +114,27 @@ def _websites(name: Ref, hosts: Iterable[str], paths: Iterable[str]) -> Iterator
         )
 
 
-def _of_ingress(item: JsonObject) -> Iterator[Entrance]:
+def _list_ingress_addresses(item: JsonObject) -> Iterator[Entrance]:
     for entry in routes.ingress_paths(item, with_default=True):
-        yield from _websites(_named("Ingress", item), [entry.host], [entry.path])
+        yield from _list_web_addresses(_build_ref("Ingress", item), [entry.host], [entry.path])
 
 
-def _of_route(item: JsonObject) -> Iterator[Entrance]:
+def _list_route_addresses(item: JsonObject) -> Iterator[Entrance]:
     paths = (match.path for rule in routes.gateway_rules(item) for match in rule.matches)
-    return _websites(_named("HTTPRoute", item), routes.hosts(item), dict.fromkeys(paths))
+    return _list_web_addresses(_build_ref("HTTPRoute", item), routes.hosts(item), dict.fromkeys(paths))
 
 
-def _of_service(item: JsonObject, node: str) -> Iterator[Entrance]:
+def _list_service_addresses(item: JsonObject, node: str) -> Iterator[Entrance]:
     balanced = (
-        one.get("ip") or one.get("hostname") for one in parts(item, "status", "loadBalancer", "ingress")
+        ingress.get("ip") or ingress.get("hostname")
+        for ingress in parts(item, "status", "loadBalancer", "ingress")
     )
     addresses = [*balanced, *(part(item, "spec").get("externalIPs") or ())]
-    for port in (one for one in parts(item, "spec", "ports") if one.get("protocol", "TCP") == "TCP"):
-        places = [(address, port["port"]) for address in addresses] + [(node, port.get("nodePort"))]
-        for host, number in ((str(host), number) for host, number in places if host and number):
+    for port in (port for port in parts(item, "spec", "ports") if port.get("protocol", "TCP") == "TCP"):
+        endpoints = [(address, port["port"]) for address in addresses] + [(node, port.get("nodePort"))]
+        for host, number in ((str(host), number) for host, number in endpoints if host and number):
             yield Entrance(
-                _named("Service", item),
+                _build_ref("Service", item),
                 f"http://{f'[{host}]' if ':' in host else host}:{number}",
                 public=False,
             )

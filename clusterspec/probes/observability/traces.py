@@ -84,8 +84,8 @@ class Trace:
         # Stores print an ID without leading zeros.
         ids = [f"c{secrets.token_hex(8)[1:]}" for _ in range(3)]
         spans = (
-            Span(own, parent, f"step {number}", 1000 * (3 - number), f"note {number}")
-            for number, (parent, own) in enumerate(zip(["", *ids], ids, strict=False))
+            Span(span_id, parent, f"step {number}", 1000 * (3 - number), f"note {number}")
+            for number, (parent, span_id) in enumerate(zip(["", *ids], ids, strict=False))
         )
         return cls(f"c{secrets.token_hex(16)[1:]}", time.time_ns(), tuple(spans))
 
@@ -96,7 +96,7 @@ class Trace:
 def refused(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iterator[Finding]:
     """Send a trace, and yield a finding unless all spans are accepted. collector: the object at `url`."""
     service = {"key": "service.name", "value": {"stringValue": "clusterspec"}}
-    spans = [_encoded(trace, one) for one in trace.spans]
+    spans = [_encode_span(trace, span) for span in trace.spans]
     body = json.dumps(
         {"resourceSpans": [{"resource": {"attributes": [service]}, "scopeSpans": [{"spans": spans}]}]}
     )
@@ -117,13 +117,15 @@ def incomplete(kind: str, server: Server, trace: Trace) -> Iterator[Finding]:
     if reply.status == HTTPStatus.NOT_FOUND:
         yield Finding.of(TRACE_NOT_FOUND, server.object, f"the store does not have {trace}")
         return
-    found = set((_of_jaeger if kind == "jaeger" else _of_tempo)(server.parsed(path, reply)))
-    if wrong := [one.name for one in trace.spans if one not in found]:
-        said = f"{trace} has missing or changed spans: {', '.join(wrong)}"
-        yield Finding.of(TRACE_INCOMPLETE, server.object, said)
+    stored_spans = set(
+        (_parse_jaeger_spans if kind == "jaeger" else _parse_tempo_spans)(server.parsed(path, reply))
+    )
+    if wrong := [span.name for span in trace.spans if span not in stored_spans]:
+        message = f"{trace} has missing or changed spans: {', '.join(wrong)}"
+        yield Finding.of(TRACE_INCOMPLETE, server.object, message)
 
 
-def _encoded(trace: Trace, span: Span) -> JsonObject:
+def _encode_span(trace: Trace, span: Span) -> JsonObject:
     return {
         "traceId": trace.id,
         "spanId": span.id,
@@ -136,30 +138,30 @@ def _encoded(trace: Trace, span: Span) -> JsonObject:
     }
 
 
-def _of_jaeger(answer: JsonObject) -> Iterator[Span]:
-    for one in (each for trace in parts(answer, "data") for each in parts(trace, "spans")):
-        parent = next((each["spanID"] for each in parts(one, "references")), "")
-        note = next((each["value"] for each in parts(one, "tags") if each["key"] == _NOTE), "")
-        yield Span(one["spanID"], parent, one["operationName"], one["duration"], note)
+def _parse_jaeger_spans(response: JsonObject) -> Iterator[Span]:
+    for span in (span for trace in parts(response, "data") for span in parts(trace, "spans")):
+        parent = next((reference["spanID"] for reference in parts(span, "references")), "")
+        note = next((tag["value"] for tag in parts(span, "tags") if tag["key"] == _NOTE), "")
+        yield Span(span["spanID"], parent, span["operationName"], span["duration"], note)
 
 
-def _of_tempo(answer: JsonObject) -> Iterator[Span]:
-    batches = parts(answer, "batches") or parts(answer, "resourceSpans")
+def _parse_tempo_spans(response: JsonObject) -> Iterator[Span]:
+    batches = parts(response, "batches") or parts(response, "resourceSpans")
     scopes = (
-        one
-        for each in batches
+        scope
+        for batch in batches
         for key in ("scopeSpans", "instrumentationLibrarySpans")
-        for one in parts(each, key)
+        for scope in parts(batch, key)
     )
-    for one in (each for scope in scopes for each in parts(scope, "spans")):
+    for span in (span for scope in scopes for span in parts(scope, "spans")):
         notes = (
-            part(each, "value").get("stringValue", "")
-            for each in parts(one, "attributes")
-            if each["key"] == _NOTE
+            part(attribute, "value").get("stringValue", "")
+            for attribute in parts(span, "attributes")
+            if attribute["key"] == _NOTE
         )
-        duration = (int(one["endTimeUnixNano"]) - int(one["startTimeUnixNano"])) // 1000
+        duration = (int(span["endTimeUnixNano"]) - int(span["startTimeUnixNano"])) // 1000
         yield Span(
-            _hex(one["spanId"]), _hex(one.get("parentSpanId", "")), one["name"], duration, next(notes, "")
+            _hex(span["spanId"]), _hex(span.get("parentSpanId", "")), span["name"], duration, next(notes, "")
         )
 
 

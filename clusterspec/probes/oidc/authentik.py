@@ -25,9 +25,9 @@ _IDENTIFICATION, _PASSWORD = "ak-stage-identification", "ak-stage-password"
 _CONSENT, _LOGIN = "ak-stage-consent", "ak-stage-user-login"
 _REDIRECT, _DENIED = "xak-flow-redirect", "ak-stage-access-denied"
 _CSRF_COOKIE, _CSRF_HEADER = "authentik_csrf", "X-authentik-CSRF"
-_SAID = ("pf-c-login__main-body", "pf-c-form", "title")
+_MESSAGE_ELEMENTS = ("pf-c-login__main-body", "pf-c-form", "title")
 _DENIED_STATUS = frozenset({401, 403})
-_WORDS: Mapping[str, str] = {
+_REASONS_BY_MESSAGE: Mapping[str, str] = {
     "redirect_uri": REDIRECT_URI,
     "redirection uri": REDIRECT_URI,
     "redirect uri": REDIRECT_URI,
@@ -43,7 +43,7 @@ def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
     """See `Pages.asks`. The page is the same for every stage; the executor returns the current one."""
     if not _FLOW.search(urlsplit(page.url).path):
         return False
-    challenge = _challenge(walker, page.url)
+    challenge = _fetch_challenge(walker, page.url)
     if isinstance(challenge, NetworkFailure):
         return challenge
     return challenge.get("component") in {_IDENTIFICATION, _PASSWORD}
@@ -51,68 +51,72 @@ def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
 
 def submit(walker: Walker, page: Page, username: str, password: str) -> Page | Denied | NetworkFailure:
     """See `Pages.submit`: answer every stage of every flow, until a redirect leaves the provider."""
-    url, challenge = page.url, _challenge(walker, page.url)
+    url, challenge = page.url, _fetch_challenge(walker, page.url)
     for _ in range(_STAGES):
         if isinstance(challenge, NetworkFailure):
             return challenge
         if challenge.get("component") == _REDIRECT:
-            led = _led(walker, urljoin(url, str(challenge.get("to", ""))), page.host)
-            if isinstance(led, NetworkFailure) or led.location or not _FLOW.search(urlsplit(led.url).path):
-                return led
-            url, challenge = led.url, _challenge(walker, led.url)
+            next_page = _follow_redirect(walker, urljoin(url, str(challenge.get("to", ""))), page.host)
+            if (
+                isinstance(next_page, NetworkFailure)
+                or next_page.location
+                or not _FLOW.search(urlsplit(next_page.url).path)
+            ):
+                return next_page
+            url, challenge = next_page.url, _fetch_challenge(walker, next_page.url)
             continue
-        answer = _answer(challenge, username, password)
+        answer = _build_answer(challenge, username, password)
         if answer is None or challenge.get("response_errors"):
-            return _refused(challenge)
-        challenge = _solved(walker, url, answer)
+            return _parse_denial(challenge)
+        challenge = _submit_answer(walker, url, answer)
     return Malformed(f"more than {_STAGES} stages")
 
 
 def refusal(page: Page) -> Denied:
     """See `Pages.refusal`."""
-    message = written(page.text, *_SAID)
-    return Denied(_why(message) or (FORBIDDEN if page.status in _DENIED_STATUS else ""), page.status, message)
-
-
-def _led(walker: Walker, url: str, host: str) -> Page | NetworkFailure:
-    """Follow a flow's redirect, unless it leaves the provider."""
-    away = Page("", 302, {"location": url})
-    return walker.follow(away, lambda location: host_of(location) != host)
-
-
-def _executor(url: str) -> str:
-    where = urlsplit(url)
-    slug = _FLOW.search(where.path)
-    name = slug.group("slug") if slug else ""
-    return (
-        f"{where.scheme}://{where.netloc}/api/v3/flows/executor/{name}/?query={quote(where.query, safe='')}"
+    message = written(page.text, *_MESSAGE_ELEMENTS)
+    return Denied(
+        _classify_error(message) or (FORBIDDEN if page.status in _DENIED_STATUS else ""), page.status, message
     )
 
 
-def _challenge(walker: Walker, url: str) -> JsonObject | NetworkFailure:
-    answer = walker.get(_executor(url), {"Accept": "application/json"})
-    return _read(walker.follow(answer, lambda location: "/api/v3/flows/" not in location))
+def _follow_redirect(walker: Walker, url: str, host: str) -> Page | NetworkFailure:
+    """Follow a flow's redirect, unless it leaves the provider."""
+    redirect = Page("", 302, {"location": url})
+    return walker.follow(redirect, lambda location: host_of(location) != host)
 
 
-def _solved(walker: Walker, url: str, answer: Mapping[str, Any]) -> JsonObject | NetworkFailure:
+def _build_executor_url(url: str) -> str:
+    url_parts = urlsplit(url)
+    slug = _FLOW.search(url_parts.path)
+    name = slug.group("slug") if slug else ""
+    return f"{url_parts.scheme}://{url_parts.netloc}/api/v3/flows/executor/{name}/?query={quote(url_parts.query, safe='')}"
+
+
+def _fetch_challenge(walker: Walker, url: str) -> JsonObject | NetworkFailure:
+    answer = walker.get(_build_executor_url(url), {"Accept": "application/json"})
+    return _parse_challenge(walker.follow(answer, lambda location: "/api/v3/flows/" not in location))
+
+
+def _submit_answer(walker: Walker, url: str, answer: Mapping[str, Any]) -> JsonObject | NetworkFailure:
     token = next((cookie.value for cookie in walker.jar if cookie.name == _CSRF_COOKIE), None)
     headers = {_CSRF_HEADER: token} if token else {}
-    page = walker.post_json(_executor(url), answer, headers)
-    return _read(walker.follow(page, lambda location: "/api/v3/flows/" not in location))
+    page = walker.post_json(_build_executor_url(url), answer, headers)
+    return _parse_challenge(walker.follow(page, lambda location: "/api/v3/flows/" not in location))
 
 
-def _read(page: Page | NetworkFailure) -> JsonObject | NetworkFailure:
+def _parse_challenge(page: Page | NetworkFailure) -> JsonObject | NetworkFailure:
     if isinstance(page, NetworkFailure):
         return page
     return page.json if page.json is not None else Malformed(f"not a flow challenge: {page}")
 
 
-def _answer(challenge: JsonObject, username: str, password: str) -> dict[str, Any] | None:
+def _build_answer(challenge: JsonObject, username: str, password: str) -> dict[str, Any] | None:
     component = str(challenge.get("component", ""))
     match component:
         case "ak-stage-identification":
-            found: dict[str, Any] = {"component": component, "uid_field": username}
-            return found | ({"password": password} if challenge.get("password_fields") else {})
+            fields: dict[str, Any] = {"component": component, "uid_field": username}
+            return fields | ({"password": password} if challenge.get("password_fields") else {})
         case "ak-stage-password":
             return {"component": component, "password": password}
         case "ak-stage-user-login":
@@ -123,15 +127,17 @@ def _answer(challenge: JsonObject, username: str, password: str) -> dict[str, An
             return None
 
 
-def _refused(challenge: JsonObject) -> Denied:
+def _parse_denial(challenge: JsonObject) -> Denied:
     """Read a challenge without a possible answer, or one that was returned with errors."""
     errors = part(challenge, "response_errors")
-    said = [str(each.get("string", "")) for name in errors for each in parts(errors, name)]
+    error_messages = [str(error.get("string", "")) for name in errors for error in parts(errors, name)]
     component = str(challenge.get("component", ""))
-    message = "; ".join(said) or str(challenge.get("error_message") or f"it asks for {component}")
-    why = _why(message) or (FORBIDDEN if component == _DENIED else CREDENTIALS if said else "")
-    return Denied(why, 200, message)
+    message = "; ".join(error_messages) or str(challenge.get("error_message") or f"it asks for {component}")
+    reason = _classify_error(message) or (
+        FORBIDDEN if component == _DENIED else CREDENTIALS if error_messages else ""
+    )
+    return Denied(reason, 200, message)
 
 
-def _why(message: str) -> str:
-    return next((why for words, why in _WORDS.items() if words in message.lower()), "")
+def _classify_error(message: str) -> str:
+    return next((reason for words, reason in _REASONS_BY_MESSAGE.items() if words in message.lower()), "")

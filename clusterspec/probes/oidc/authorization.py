@@ -38,8 +38,8 @@ REDIRECT_URI_OPEN = Rule(
 
 FOREIGN_HOST = "clusterspec-foreign.invalid"
 """A hostname that never resolves (RFC 6761, 6.4) and is never requested."""
-_LONGEST_WORDS = 200
-_NEEDS_A_PERSON = frozenset({"login_required", "interaction_required", "consent_required"})
+_MAX_EXCERPT = 200
+_INTERACTION_ERRORS = frozenset({"login_required", "interaction_required", "consent_required"})
 """The answers to `prompt=none` without a session (OpenID Connect Core, 3.1.2.6)."""
 
 
@@ -62,7 +62,7 @@ class Reply:
         if isinstance(self.page, NetworkFailure) or self.is_outage:
             return False
         rejected = self.page.status >= HTTPStatus.BAD_REQUEST and self.page.status != HTTPStatus.UNAUTHORIZED
-        return rejected or self.error not in {"", *_NEEDS_A_PERSON}
+        return rejected or self.error not in {"", *_INTERACTION_ERRORS}
 
     @property
     def has_form(self) -> bool:
@@ -73,11 +73,11 @@ class Reply:
         if isinstance(self.page, NetworkFailure):
             return str(self.page)
         if self.error:
-            return f"the error {describe(self.error, _LONGEST_WORDS)} from {self.page.host}"
+            return f"the error {describe(self.error, _MAX_EXCERPT)} from {self.page.host}"
         if self.leaves_to or not self.refuses:
             return str(self.page)
         words = pages.written(self.page.text, "main", "body") or " ".join(self.page.text.split())
-        return f"HTTP {self.page.status} from {bare(self.page.url)}: {describe(words, _LONGEST_WORDS)}"
+        return f"HTTP {self.page.status} from {bare(self.page.url)}: {describe(words, _MAX_EXCERPT)}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +103,11 @@ class ForeignRedirect:
         )
 
     def __str__(self) -> str:
-        result = f"redirects to {self.accepted}" if self.accepted else self.undecided or "refuses all foreign redirect URIs"
+        result = (
+            f"redirects to {self.accepted}"
+            if self.accepted
+            else self.undecided or "refuses all foreign redirect URIs"
+        )
         return f"for the client {self.client_id!r}, {self.provider} {result}"
 
 
@@ -116,9 +120,9 @@ def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = No
         CannotObserve: as `Vantage.dial`; or a filter in front of the provider turns programs away.
 
     """
-    walker, back = stranger.walker(), bare(start_of(login).redirect_uri)
+    walker, redirect_uri = stranger.walker(), bare(start_of(login).redirect_uri)
 
-    def ask(url: str) -> Page | NetworkFailure:
+    def fetch_page(url: str) -> Page | NetworkFailure:
         page = walker.get(url, {**AS_A_BROWSER, **(session or {})})
         if isinstance(page, Page) and (
             page.status == HTTPStatus.TOO_MANY_REQUESTS or "cf-mitigated" in page.headers
@@ -128,15 +132,15 @@ def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = No
 
     last = redirects.follow(
         login,
-        ask,
-        lambda hop: urlsplit(hop.target)[:2] == urlsplit(hop.url)[:2] and bare(hop.target) != back,
+        fetch_page,
+        lambda hop: urlsplit(hop.target)[:2] == urlsplit(hop.url)[:2] and bare(hop.target) != redirect_uri,
         requests=MOST_REDIRECTS,
         target=lambda _, page: onward(page),
     )
     if isinstance(last, NetworkFailure):
         return Reply(last)
     parameters = (parse_qs(f"{url.query}&{url.fragment}") for url in map(urlsplit, last.locations))
-    error = next((given["error"][0] for given in parameters if "error" in given), "")
+    error = next((query["error"][0] for query in parameters if "error" in query), "")
     return Reply(last.answer, error, last.target)
 
 
@@ -158,12 +162,12 @@ def foreign_redirect(
     if urlsplit(request.redirect_uri).scheme not in {"http", "https"}:
         return ForeignRedirect(client, provider, undecided="gets no redirect URI from the browser")
     for silent in (True, False):
-        asked = {"prompt": "none"} if silent else {}
-        own = reply(stranger, codes.altered(request.location, **asked), session)
-        if not silent and (own.is_outage or own.refuses):
-            raise _unseen(stranger, request, f"its own request gets {own}")
+        extra_params = {"prompt": "none"} if silent else {}
+        control = reply(stranger, codes.altered(request.location, **extra_params), session)
+        if not silent and (control.is_outage or control.refuses):
+            raise _unseen(stranger, request, f"its own request gets {control}")
         replies = {
-            uri: reply(stranger, codes.altered(request.location, redirect_uri=uri, **asked), session)
+            uri: reply(stranger, codes.altered(request.location, redirect_uri=uri, **extra_params), session)
             for uri in _foreign_uris(request.redirect_uri)
         }
         for uri, foreign in replies.items():
@@ -171,15 +175,17 @@ def foreign_redirect(
                 return ForeignRedirect(client, provider, accepted=uri)
             if _is_unanswered(foreign):
                 raise _unseen(stranger, request, str(foreign))
-        redirects_to_own = bare(own.leaves_to) == bare(request.redirect_uri)
-        if redirects_to_own or (not silent and all(_differs(foreign, own) for foreign in replies.values())):
+        redirects_to_own = bare(control.leaves_to) == bare(request.redirect_uri)
+        if redirects_to_own or (
+            not silent and all(_differs(foreign, control) for foreign in replies.values())
+        ):
             return ForeignRedirect(client, provider)
     return ForeignRedirect(client, provider, undecided="checks a redirect URI only after a login, if at all")
 
 
-def _foreign_uris(own: str) -> tuple[str, ...]:
+def _foreign_uris(client_uri: str) -> tuple[str, ...]:
     """Return URIs on an unrelated host and on a host that would pass a prefix comparison."""
-    parts = urlsplit(own)
+    parts = urlsplit(client_uri)
     return tuple(f"https://{host}{parts.path}" for host in (FOREIGN_HOST, f"{parts.hostname}.{FOREIGN_HOST}"))
 
 
@@ -188,10 +194,10 @@ def _is_unanswered(foreign: Reply) -> bool:
     return isinstance(foreign.page, NetworkFailure) or foreign.page.status > HTTPStatus.INTERNAL_SERVER_ERROR
 
 
-def _differs(foreign: Reply, own: Reply) -> bool:
-    return foreign.refuses or foreign.is_outage or (own.has_form and not foreign.has_form)
+def _differs(foreign: Reply, control: Reply) -> bool:
+    return foreign.refuses or foreign.is_outage or (control.has_form and not foreign.has_form)
 
 
-def _unseen(stranger: Stranger, request: Start, why: str) -> CannotObserve:
+def _unseen(stranger: Stranger, request: Start, reason: str) -> CannotObserve:
     what = f"the redirect URIs of the client {request.client_id!r} at {request.host}"
-    return CannotObserve(what, stranger.vantage.name, why)
+    return CannotObserve(what, stranger.vantage.name, reason)

@@ -53,8 +53,8 @@ def request(
     }
     if verifier is not None:
         query |= {"code_challenge": verifier.challenge, "code_challenge_method": "S256"}
-    mark = "&" if urlsplit(authorization_endpoint).query else "?"
-    return Request(f"{authorization_endpoint}{mark}{urlencode(query)}", state, nonce)
+    separator = "&" if urlsplit(authorization_endpoint).query else "?"
+    return Request(f"{authorization_endpoint}{separator}{urlencode(query)}", state, nonce)
 
 
 def altered(url: str, **changed: str) -> str:
@@ -71,10 +71,10 @@ def arrive(walker: Walker, kind: str, url: str) -> LoginPage | Callback | Denied
         return page
     if page.location:
         return Callback(page.location)
-    asked = PROVIDERS[kind].asks(walker, page)
-    if isinstance(asked, NetworkFailure):
-        return asked
-    return LoginPage(page) if asked else PROVIDERS[kind].refusal(page)
+    is_login_page = PROVIDERS[kind].asks(walker, page)
+    if isinstance(is_login_page, NetworkFailure):
+        return is_login_page
+    return LoginPage(page) if is_login_page else PROVIDERS[kind].refusal(page)
 
 
 def sign_in(

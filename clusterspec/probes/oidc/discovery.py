@@ -65,7 +65,7 @@ class Discovery:
 
     def listed(self, name: str) -> tuple[str, ...]:
         """Return a list of supported values; empty if it is missing."""
-        return tuple(str(each) for each in cast("list[object]", self.document.get(name) or []))
+        return tuple(str(value) for value in cast("list[object]", self.document.get(name) or []))
 
     def __str__(self) -> str:
         lacks = f"; it lacks {', '.join(self.missing)}" if self.missing else ""
@@ -82,8 +82,8 @@ def discover(
     vantage: Vantage, issuer: str, roots: Path | None, *, timeout: float = 10.0
 ) -> Discovery | Response | NetworkFailure:
     """Fetch an issuer's discovery document; return the raw response if it is not one."""
-    answer = http.get(vantage, address_of(issuer), verify=roots, timeout=timeout)
-    if isinstance(answer, NetworkFailure):
-        return answer
-    document = parsed(answer.body) if answer.status == _OK else None
-    return answer if document is None else Discovery(issuer, document)
+    response = http.get(vantage, address_of(issuer), verify=roots, timeout=timeout)
+    if isinstance(response, NetworkFailure):
+        return response
+    document = parsed(response.body) if response.status == _OK else None
+    return response if document is None else Discovery(issuer, document)

@@ -29,11 +29,11 @@ if TYPE_CHECKING:
 AS_A_BROWSER: Mapping[str, str] = {"Accept": "text/html,*/*;q=0.8", "Accept-Language": "en"}
 """Browser-like headers. Proxies redirect browsers to the login, but return 401 to other clients."""
 MOST_REDIRECTS = 10
-_MOST_CLICKS = 2
+_MAX_CLICKS = 2
 """From a front page to the login page, and from there to the provider."""
-_OFFERS_OF_A_PAGE = 3
+_MAX_LINKS_PER_PAGE = 3
 _TIMEOUT_SECONDS = 10.0
-_OF_A_CLUSTER = re.compile(r"[^.]*|.*\.svc(?:\.cluster\.local)?\.?|.*\.localhost|127\.[\d.]+|0\.0\.0\.0")
+_INTERNAL_HOST = re.compile(r"[^.]*|.*\.svc(?:\.cluster\.local)?\.?|.*\.localhost|127\.[\d.]+|0\.0\.0\.0")
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,8 +104,8 @@ class Stranger:
     def may_ask(self, host: str) -> bool:
         """Whether a host is in `hosts` or shares a parent domain with one, as a misspelt hostname would."""
         domain = host.partition(".")[2]
-        beside = "." in domain and any(known.partition(".")[2] == domain for known in self.hosts)
-        return host in self.hosts or (beside and not is_of_a_cluster(host))
+        is_sibling = "." in domain and any(known.partition(".")[2] == domain for known in self.hosts)
+        return host in self.hosts or (is_sibling and not is_of_a_cluster(host))
 
     def walker(self) -> Walker:
         """Return a client without cookies."""
@@ -113,7 +113,7 @@ class Stranger:
 
     def page(self, url: str, headers: Mapping[str, str] | None = None) -> Page | NetworkFailure:
         """Request a URL and follow the redirects within its host, but none to a provider."""
-        return _within_host(self.walker(), url, headers or {})
+        return _follow_within_host(self.walker(), url, headers or {})
 
     def is_served(self, url: str) -> bool:
         """Whether a visitor without a cookie gets a page of this host, be it the website's own login."""
@@ -123,14 +123,14 @@ class Stranger:
     def entrance(self, url: str) -> Entrance:
         """Follow the login of a website, by a dozen requests at most for each of its links."""
         walker = self.walker()
-        found = self._follow(walker, url, _MOST_CLICKS, {bare(url)})
+        entrance = self._follow(walker, url, _MAX_CLICKS, {bare(url)})
         cookies = {
             cookie.name for cookie in walker.jar if f".{host_of(url)}".endswith(cookie.domain.lstrip("."))
         }
-        return replace(found, cookies=tuple(sorted(cookies)))
+        return replace(entrance, cookies=tuple(sorted(cookies)))
 
-    def _follow(self, walker: Walker, url: str, clicks: int, asked: set[str]) -> Entrance:
-        answer, portal = self._redirected(walker, url)
+    def _follow(self, walker: Walker, url: str, clicks: int, visited: set[str]) -> Entrance:
+        answer, portal = self._follow_redirects(walker, url)
         if isinstance(answer, NetworkFailure):
             return Entrance(url, answer, portal)
         if is_authorization_request(onward(answer)):
@@ -138,35 +138,35 @@ class Stranger:
         if onward(answer) or is_outage(answer):
             return Entrance(url, answer, portal)
         page = offers.outline(answer.text, answer.url)
-        found = Entrance(url, answer, portal, needs_browser=_needs_browser(page, answer.host))
-        asked.add(bare(answer.url))
-        for offer in _links(page, answer.host)[:_OFFERS_OF_A_PAGE] if clicks else ():
+        entrance = Entrance(url, answer, portal, needs_browser=_needs_browser(page, answer.host))
+        visited.add(bare(answer.url))
+        for offer in _links(page, answer.host)[:_MAX_LINKS_PER_PAGE] if clicks else ():
             if is_authorization_request(offer.url):
-                return replace(found, login=offer.url)
-            if bare(offer.url) in asked:
+                return replace(entrance, login=offer.url)
+            if bare(offer.url) in visited:
                 continue
-            asked.add(bare(offer.url))
-            further = self._follow(walker, offer.url, clicks - 1, asked)
+            visited.add(bare(offer.url))
+            further = self._follow(walker, offer.url, clicks - 1, visited)
             if further.login:
-                return replace(found, login=further.login, dead_end=None)
+                return replace(entrance, login=further.login, dead_end=None)
             to_provider = offers.rank(offer.label, offer.url) == offers.SINGLE_SIGN_ON
-            found = replace(
-                found,
-                dead_end=found.dead_end or (further.outage if to_provider else further.dead_end),
-                needs_browser=found.needs_browser or further.needs_browser,
+            entrance = replace(
+                entrance,
+                dead_end=entrance.dead_end or (further.outage if to_provider else further.dead_end),
+                needs_browser=entrance.needs_browser or further.needs_browser,
             )
-        return found
+        return entrance
 
-    def _redirected(self, walker: Walker, url: str) -> tuple[Page | NetworkFailure, str]:
+    def _follow_redirects(self, walker: Walker, url: str) -> tuple[Page | NetworkFailure, str]:
         """Return the last answer, and the address of the portal that was on the way; "" for none.
 
         A redirect to another host that is no login, such as that of a former name, is not followed.
         """
-        answer = _within_host(walker, url, {})
+        answer = _follow_within_host(walker, url, {})
         portal = onward(answer) if isinstance(answer, Page) else ""
         if is_authorization_request(portal) or not is_portal(portal, host_of(url)):
             return answer, ""
-        return (_within_host(walker, portal, {}) if self.may_ask(host_of(portal)) else answer), portal
+        return (_follow_within_host(walker, portal, {}) if self.may_ask(host_of(portal)) else answer), portal
 
 
 def onward(page: Page) -> str:
@@ -194,7 +194,7 @@ def is_portal(url: str, website: str) -> bool:
 
 def is_of_a_cluster(host: str) -> bool:
     """Return whether a hostname is reachable only inside a cluster or pod."""
-    return _OF_A_CLUSTER.fullmatch(host) is not None
+    return _INTERNAL_HOST.fullmatch(host) is not None
 
 
 def is_outage(answer: Page | NetworkFailure) -> bool:
@@ -202,7 +202,7 @@ def is_outage(answer: Page | NetworkFailure) -> bool:
     return isinstance(answer, NetworkFailure) or answer.status >= HTTPStatus.INTERNAL_SERVER_ERROR
 
 
-def _within_host(walker: Walker, url: str, headers: Mapping[str, str]) -> Page | NetworkFailure:
+def _follow_within_host(walker: Walker, url: str, headers: Mapping[str, str]) -> Page | NetworkFailure:
     last = redirects.follow(
         url,
         lambda url: walker.get(url, {**AS_A_BROWSER, **headers}),

@@ -41,7 +41,7 @@ _EMAIL_HEADERS = (
 """Headers in which proxies pass the signed-in user to an application."""
 _SESSION_COOKIES = ("_oauth2_proxy", "authelia_session", "_forward_auth", "mod_auth_openidc_session")
 """Session cookies of common proxies. Other names are derived from the cookies that a login sets."""
-_OF_A_LOGIN = re.compile(r"[_-](?:csrf|state|nonce).*", re.IGNORECASE)
+_LOGIN_SUFFIX = re.compile(r"[_-](?:csrf|state|nonce).*", re.IGNORECASE)
 """The suffix that distinguishes a login-in-progress cookie from the session cookie."""
 _TOKEN_SECONDS = 300
 _NO_ANSWER = frozenset({HTTPStatus.TOO_MANY_REQUESTS, *range(HTTPStatus.NOT_IMPLEMENTED, 600)})
@@ -67,18 +67,18 @@ class Tried:
 
 def is_closed(entrance: Entrance) -> bool:
     """Return whether a website has shown that it wants a login. A mere 403 may be about the address or the path."""
-    answer = entrance.answer
-    if not isinstance(answer, Page) or entrances.is_outage(answer):
+    response = entrance.answer
+    if not isinstance(response, Page) or entrances.is_outage(response):
         return False
-    return bool(entrance.login) or answer.status == HTTPStatus.UNAUTHORIZED or _is_login_page(answer)
+    return bool(entrance.login) or response.status == HTTPStatus.UNAUTHORIZED or _is_login_page(response)
 
 
 def forged(entrance: Entrance, username: str) -> Mapping[str, Mapping[str, str]]:
     """Return the headers of each forgery, by its name. They are sent apart, since a bad token ends a request early."""
     email = username if "@" in username else f"{username}@{entrance.host.partition('.')[2]}"
     token = _unsigned_token(entrance, username, email)
-    of_sessions = (_OF_A_LOGIN.sub("", name) for name in entrance.cookies)
-    cookies = sorted({*_SESSION_COOKIES, *entrance.cookies, *of_sessions} - {""})
+    session_names = (_LOGIN_SUFFIX.sub("", name) for name in entrance.cookies)
+    cookies = sorted({*_SESSION_COOKIES, *entrance.cookies, *session_names} - {""})
     # A header takes only Latin-1, and applications read it as UTF-8.
     user, email = (text.encode().decode("latin-1") for text in (username, email))
     return {
@@ -93,8 +93,8 @@ def altered(cookies: Cookies) -> Cookies:
 
     def changed(value: str) -> str:
         return "".join(
-            ("1" if sign == "0" else "0") if place % 4 == 1 and sign.isalnum() else sign
-            for place, sign in enumerate(value)
+            ("1" if character == "0" else "0") if index % 4 == 1 and character.isalnum() else character
+            for index, character in enumerate(value)
         )
 
     return [(name, changed(value)) for name, value in cookies]
@@ -112,32 +112,32 @@ def present(stranger: Stranger, url: str, identity: str, headers: Mapping[str, s
         CannotObserve: a request is not answered, which is no refusal.
 
     """
-    answer = _answered(stranger, url, headers)
-    if not isinstance(answer, Page) or not _is_served(answer):
-        return Tried(url, identity, answer, opens=False)
-    plain = _answered(stranger, answer.url, {})
-    if not isinstance(plain, Page):
-        return Tried(url, identity, answer, opens=False)
+    response = _fetch_page(stranger, url, headers)
+    if not isinstance(response, Page) or not _is_served(response):
+        return Tried(url, identity, response, opens=False)
+    anonymous = _fetch_page(stranger, response.url, {})
+    if not isinstance(anonymous, Page):
+        return Tried(url, identity, response, opens=False)
     # A page for everybody has more for those who are signed in.
-    signed_in = _offers_sign_out(answer) and not _offers_sign_out(plain)
-    return Tried(url, identity, answer, signed_in or _is_withheld(plain))
+    signed_in = _offers_sign_out(response) and not _offers_sign_out(anonymous)
+    return Tried(url, identity, response, signed_in or _is_withheld(anonymous))
 
 
-def _is_withheld(answer: Page) -> bool:
+def _is_withheld(response: Page) -> bool:
     """Return whether a visitor gets a demand for a login instead of a page."""
-    if onward := entrances.onward(answer):
-        return entrances.is_authorization_request(onward) or entrances.is_portal(onward, answer.host)
-    return answer.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} or _is_login_page(answer)
+    if onward := entrances.onward(response):
+        return entrances.is_authorization_request(onward) or entrances.is_portal(onward, response.host)
+    return response.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} or _is_login_page(response)
 
 
-def _answered(stranger: Stranger, url: str, headers: Mapping[str, str]) -> Page | Malformed:
+def _fetch_page(stranger: Stranger, url: str, headers: Mapping[str, str]) -> Page | Malformed:
     """Fetch a page. A redirect loop or HTTP 500 can be a rejection; a higher status is a proxy failure."""
-    answer = stranger.page(url, headers)
-    if isinstance(answer, Malformed) and headers:
-        return answer
-    if isinstance(answer, Page) and answer.status not in _NO_ANSWER:
-        return answer
-    raise CannotObserve(f"who may open {bare(url)}", stranger.vantage.name, str(answer))
+    response = stranger.page(url, headers)
+    if isinstance(response, Malformed) and headers:
+        return response
+    if isinstance(response, Page) and response.status not in _NO_ANSWER:
+        return response
+    raise CannotObserve(f"who may open {bare(url)}", stranger.vantage.name, str(response))
 
 
 def _is_success(page: Page) -> bool:

@@ -73,7 +73,7 @@ KEYS_NOT_SERVED = Rule(
 
 CLIENT = "{client}"
 """The placeholder for the client ID in an issuer URL."""
-_OF_EACH_CLIENT = ("/application/o/{client}/", "/oauth2/openid/{client}")
+_PER_CLIENT_PATHS = ("/application/o/{client}/", "/oauth2/openid/{client}")
 """Issuers that are not above the authorization endpoint: authentik's and Kanidm's."""
 _SECRET_MEMBERS = frozenset({"d", "k"})
 """JWK members that hold private or symmetric key material (RFC 7518, 6)."""
@@ -134,13 +134,13 @@ def above(url: str) -> list[str]:
 
 def named(stranger: Stranger, issuer: str) -> Provider:
     """Request the document of an issuer that the inventory names, and its keys."""
-    return _with_keys(stranger, replace(described(stranger, issuer), named=True))
+    return _fetch_keys(stranger, replace(described(stranger, issuer), named=True))
 
 
 def described(stranger: Stranger, issuer: str) -> Provider:
     """Request the document of an issuer."""
-    answer = discovery.discover(stranger.vantage, issuer, stranger.roots, timeout=stranger.timeout)
-    return Provider(issuer, stranger.vantage.name, answer)
+    response = discovery.discover(stranger.vantage, issuer, stranger.roots, timeout=stranger.timeout)
+    return Provider(issuer, stranger.vantage.name, response)
 
 
 def search(stranger: Stranger, entrance: Entrance, likely: str = "") -> Provider | None:
@@ -150,11 +150,11 @@ def search(stranger: Stranger, entrance: Entrance, likely: str = "") -> Provider
     """
     for issuer in _candidates(entrance, likely):
         provider = described(stranger, issuer)
-        answer = provider.document
-        if isinstance(answer, Discovery) and answer.issuer and provider.serves(entrance):
-            return _with_keys(stranger, provider)
+        response = provider.document
+        if isinstance(response, Discovery) and response.issuer and provider.serves(entrance):
+            return _fetch_keys(stranger, provider)
         # Some providers answer 500 at a path that they do not have.
-        if _is_outage(answer) and getattr(answer, "status", 0) != HTTPStatus.INTERNAL_SERVER_ERROR:
+        if _is_outage(response) and getattr(response, "status", 0) != HTTPStatus.INTERNAL_SERVER_ERROR:
             return provider
     return None
 
@@ -192,7 +192,7 @@ def key_findings(provider: Provider) -> Iterator[Finding]:
     if any(not _SECRET_MEMBERS.isdisjoint(key) for key in published):
         message = "the provider publishes a secret key, with which anybody can sign a token"
         yield Finding.of(SECRET_KEY_PUBLISHED, provider.object, message, *evidence)
-    elif needs_key and not any(map(_verifies, published)):
+    elif needs_key and not any(map(_is_verification_key, published)):
         message = f"the provider serves no key by which a client can verify its tokens: {provider.keys}"
         yield Finding.of(KEYS_NOT_SERVED, provider.object, message, *evidence)
 
@@ -203,13 +203,13 @@ def _candidates(entrance: Entrance, likely: str) -> list[str]:
         return shorter[-1:]
     # A client ID may be random, while its issuer is called as the website.
     names = (request.client_id, entrance.host.partition(".")[0])
-    patterns = [f"{shorter[-1]}{path}" for path in _OF_EACH_CLIENT]
+    patterns = [f"{shorter[-1]}{path}" for path in _PER_CLIENT_PATHS]
     first = [of_client(likely, request.client_id)] if host_of(likely) == entrance.provider else []
-    of_clients = (of_client(pattern, name) for name in names for pattern in patterns)
-    return list(dict.fromkeys((*first, *shorter[1:], *of_clients)))
+    client_issuers = (of_client(pattern, name) for name in names for pattern in patterns)
+    return list(dict.fromkeys((*first, *shorter[1:], *client_issuers)))
 
 
-def _with_keys(stranger: Stranger, provider: Provider) -> Provider:
+def _fetch_keys(stranger: Stranger, provider: Provider) -> Provider:
     """Fetch the provider's keys, unless their URL is cluster-internal."""
     uri = provider.document.url("jwks_uri") if isinstance(provider.document, Discovery) else ""
     if not uri.startswith(("https://", "http://")) or is_of_a_cluster(_host(uri)):
@@ -217,12 +217,12 @@ def _with_keys(stranger: Stranger, provider: Provider) -> Provider:
     return replace(provider, keys=keys.keys(stranger.vantage, uri, stranger.roots, timeout=stranger.timeout))
 
 
-def _is_outage(answer: object) -> bool:
-    failed = isinstance(answer, Response) and answer.status >= HTTPStatus.INTERNAL_SERVER_ERROR
-    return failed or isinstance(answer, NetworkFailure)
+def _is_outage(response: object) -> bool:
+    failed = isinstance(response, Response) and response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+    return failed or isinstance(response, NetworkFailure)
 
 
-def _verifies(key: JsonObject) -> bool:
+def _is_verification_key(key: JsonObject) -> bool:
     members = {name: key[name] for name in ("kty", "n", "e", "crv", "x", "y") if name in key}
     with suppress(JoseError, ValueError, TypeError, KeyError):
         jwk.import_key(cast("Any", members))

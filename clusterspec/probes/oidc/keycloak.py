@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 _FORM = "kc-form-login"
-_SAID = (
+_MESSAGE_ELEMENTS = (
     "kc-error-message",
     "input-error",
     "input-error-username",
@@ -22,7 +22,7 @@ _SAID = (
 )
 _TITLES = ("pf-v5-c-alert__title", "alert-error", "kc-page-title", "title")
 _DENIED = frozenset({401, 403})
-_WORDS: Mapping[str, str] = {
+_REASONS_BY_MESSAGE: Mapping[str, str] = {
     "invalid username or password": CREDENTIALS,
     "account is disabled": DISABLED,
     "invalid parameter: redirect_uri": REDIRECT_URI,
@@ -40,12 +40,12 @@ def submit(walker: Walker, page: Page, username: str, password: str) -> Page | D
     login = form(page.text, page.url, _FORM)
     if login is None:
         return refusal(page)
-    answer = walker.post(login.action, {**login.fields, "username": username, "password": password})
-    return walker.follow(answer, lambda location: host_of(location) != page.host)
+    response = walker.post(login.action, {**login.fields, "username": username, "password": password})
+    return walker.follow(response, lambda location: host_of(location) != page.host)
 
 
 def refusal(page: Page) -> Denied:
     """See `Pages.refusal`. A correct password of a user without permission is answered with 401 or 403."""
-    message = written(page.text, *_SAID, *_TITLES)
-    why = next((why for words, why in _WORDS.items() if words in message.lower()), "")
-    return Denied(why or (FORBIDDEN if page.status in _DENIED else ""), page.status, message)
+    message = written(page.text, *_MESSAGE_ELEMENTS, *_TITLES)
+    reason = next((reason for words, reason in _REASONS_BY_MESSAGE.items() if words in message.lower()), "")
+    return Denied(reason or (FORBIDDEN if page.status in _DENIED else ""), page.status, message)

@@ -79,37 +79,37 @@ def keys(
     vantage: Vantage, jwks_uri: str, roots: Path | None, *, timeout: float = 10.0
 ) -> Keys | Response | NetworkFailure:
     """Fetch the key set; return the raw response if it is not one."""
-    answer = http.get(vantage, jwks_uri, verify=roots, timeout=timeout)
-    if isinstance(answer, NetworkFailure):
-        return answer
-    document = parsed(answer.body) if answer.status == _OK else None
+    response = http.get(vantage, jwks_uri, verify=roots, timeout=timeout)
+    if isinstance(response, NetworkFailure):
+        return response
+    document = parsed(response.body) if response.status == _OK else None
     if document is None or "keys" not in document:
-        return answer
-    found = tuple(
-        Key(*(str(each.get(name) or "") for name in ("kid", "kty", "alg", "use")))
-        for each in parts(document, "keys")
+        return response
+    public_keys = tuple(
+        Key(*(str(jwk.get(name) or "") for name in ("kid", "kty", "alg", "use")))
+        for jwk in parts(document, "keys")
     )
-    return Keys(found, document)
+    return Keys(public_keys, document)
 
 
 def verify(token: str, published: Keys) -> Signed:
     """Verify a token's signature by the published keys; only asymmetric algorithms are accepted."""
-    header, claims = (_decoded(piece) for piece in (*token.split("."), "", "")[:2])
-    read = Signed(str(header.get("alg") or ""), str(header.get("kid") or ""), claims)
+    header, claims = (_decode_segment(segment) for segment in (*token.split("."), "", "")[:2])
+    signed = Signed(str(header.get("alg") or ""), str(header.get("kid") or ""), claims)
     try:
         jws.deserialize_compact(token, _key_set(published), algorithms=list(ASYMMETRIC))
     except (JoseError, ValueError, TypeError) as error:
-        return Signed(read.alg, read.kid, read.claims, f"{type(error).__name__}: {error}")
-    return read
+        return Signed(signed.alg, signed.kid, signed.claims, f"{type(error).__name__}: {error}")
+    return signed
 
 
 def _key_set(published: Keys) -> KeySet:
-    signing = [each for each in parts(published.document, "keys") if each.get("use") in {None, "sig"}]
+    signing = [jwk for jwk in parts(published.document, "keys") if jwk.get("use") in {None, "sig"}]
     return KeySet.import_key_set(cast("Any", {"keys": signing}))
 
 
-def _decoded(piece: str) -> JsonObject:
+def _decode_segment(segment: str) -> JsonObject:
     try:
-        return parsed(urlsafe_b64decode(piece.encode())) or {}
+        return parsed(urlsafe_b64decode(segment.encode())) or {}
     except ValueError:
         return {}

@@ -22,7 +22,7 @@ _LOGIN_PATH = re.compile(r"/(?:(?:sign|log)[-_]?(?:in|on)|auth(?:enticate)?)(?:[
 _SIGN_OUT = re.compile(r"(?<![a-z])(?:sign|log)[ _-]?(?:out|off)(?![a-z])", re.IGNORECASE)
 _SIGN_UP = re.compile(r"(?<![a-z])(?:sign[ _-]?up|register|forgot|reset)", re.IGNORECASE)
 _REFRESH = re.compile(r"url\s*=\s*['\"]?([^'\"]+)", re.IGNORECASE)
-_MOST_CHARACTERS = 500_000
+_MAX_CHARACTERS = 500_000
 _LONGEST_LABEL = 60
 
 
@@ -82,7 +82,7 @@ def outline(html: str, url: str) -> Outline:
     """Read a page; broken HTML is read as far as possible. url: of the page."""
     reader = _Reader(url)
     # The parser of Python 3.11 raises an error at a marked section that it does not know.
-    reader.feed(html[:_MOST_CHARACTERS].replace("<![", "<! ["))
+    reader.feed(html[:_MAX_CHARACTERS].replace("<![", "<! ["))
     reader.close()
     return reader.outline
 

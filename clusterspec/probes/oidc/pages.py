@@ -90,15 +90,15 @@ def written(html: str, *marks: str) -> str:
 def form(html: str, url: str, identifier: str) -> Form | None:
     """Return the form with this id; None if there is none. url: of the page."""
     page = elements(html)
-    for at, element in enumerate(page):
+    for index, element in enumerate(page):
         if element.tag == "form" and element.attributes.get("id") == identifier:
-            end = next((n for n in range(at + 1, len(page)) if page[n].tag == "form"), len(page))
+            end = next((n for n in range(index + 1, len(page)) if page[n].tag == "form"), len(page))
             fields = {
-                each.attributes["name"]: each.attributes.get("value", "")
-                for each in page[at + 1 : end]
-                if each.tag == "input"
-                and each.attributes.get("name")
-                and each.attributes.get("type") not in {"checkbox", "radio", "submit", "button"}
+                control.attributes["name"]: control.attributes.get("value", "")
+                for control in page[index + 1 : end]
+                if control.tag == "input"
+                and control.attributes.get("name")
+                and control.attributes.get("type") not in {"checkbox", "radio", "submit", "button"}
             }
             return Form(urljoin(url, element.attributes.get("action", "")), fields)
     return None

@@ -78,10 +78,12 @@ class Start:
     challenge_method: str = ""
 
     def __str__(self) -> str:
-        there = " and ".join(name for name, value in (("state", self.state), ("nonce", self.nonce)) if value)
+        included = " and ".join(
+            name for name, value in (("state", self.state), ("nonce", self.nonce)) if value
+        )
         return (
             f"to {bare(self.location)}: client_id={self.client_id} redirect_uri={self.redirect_uri}"
-            f" response_type={self.response_type} scope={' '.join(self.scopes)}, {there or 'no state'}"
+            f" response_type={self.response_type} scope={' '.join(self.scopes)}, {included or 'no state'}"
             f"{f', PKCE {self.challenge_method}' if self.challenge_method else ''}"
         )
 
@@ -143,19 +145,19 @@ def start_of(location: str) -> Start:
     """Parse an authorization request; a missing parameter is ""."""
     query = parse_qs(urlsplit(location).query)
 
-    def one(name: str) -> str:
+    def get_param(name: str) -> str:
         return query.get(name, [""])[0]
 
     return Start(
         location,
         host_of(location),
-        one("client_id"),
-        one("redirect_uri"),
-        tuple(one("scope").split()),
-        one("response_type"),
-        one("state"),
-        one("nonce"),
-        one("code_challenge_method"),
+        get_param("client_id"),
+        get_param("redirect_uri"),
+        tuple(get_param("scope").split()),
+        get_param("response_type"),
+        get_param("state"),
+        get_param("nonce"),
+        get_param("code_challenge_method"),
     )
 
 
@@ -168,22 +170,22 @@ def unread(what: str, vantage: Vantage, seen: object) -> CannotObserve:
     """Return the exception for an unexpected response to an administrator's request, explaining a 401."""
     if getattr(seen, "status", None) != HTTPStatus.UNAUTHORIZED:
         return unseen(what, vantage, seen)
-    why = (
+    cause = (
         "the administrator's credential is refused (401). An application keeps its password when the Secret is "
         "regenerated: reset the password in the application, or give the inventory an access token (Gitea)"
     )
-    return CannotObserve(what, vantage.name, why)
+    return CannotObserve(what, vantage.name, cause)
 
 
 def basic(access: Access) -> dict[str, str]:
     """Return the header for HTTP Basic authentication (RFC 7617)."""
-    both = f"{access.name}:{access.secret.reveal()}"
-    return {"Authorization": f"Basic {b64encode(both.encode()).decode()}"}
+    credentials = f"{access.name}:{access.secret.reveal()}"
+    return {"Authorization": f"Basic {b64encode(credentials.encode()).decode()}"}
 
 
 def reason(message: str, words: Mapping[str, str]) -> str:
     """Return the reason whose error text (lower case) is in the message; "" if there is none."""
-    return next((why for word, why in words.items() if word in message.lower()), "")
+    return next((cause for word, cause in words.items() if word in message.lower()), "")
 
 
 def known(page: Page | NetworkFailure, key: str, vantage: Vantage, *within: str) -> str | NetworkFailure:
@@ -211,7 +213,7 @@ def objects_of(page: Page | NetworkFailure, what: str, vantage: Vantage) -> list
 
 def texts(item: JsonObject, key: str) -> list[str]:
     """Return a list of strings in a JSON object; empty if it is missing or null."""
-    return [str(each) for each in cast("list[object]", item.get(key) or [])]
+    return [str(value) for value in cast("list[object]", item.get(key) or [])]
 
 
 def errors(document: JsonObject | None) -> str:
@@ -219,10 +221,10 @@ def errors(document: JsonObject | None) -> str:
     document = document or {}
     listed = document.get("errors")
     if isinstance(listed, list):
-        return "; ".join(_message(each) for each in cast("list[object]", listed))
+        return "; ".join(_format_error(error) for error in cast("list[object]", listed))
     return " ".join(str(document[key]) for key in ("errcode", "error", "message") if document.get(key))
 
 
-def _message(each: object) -> str:
-    words = cast("JsonObject", each).values() if isinstance(each, dict) else [each]
+def _format_error(error: object) -> str:
+    words = cast("JsonObject", error).values() if isinstance(error, dict) else [error]
     return " ".join(" ".join(str(word).split()) for word in words)

@@ -40,17 +40,17 @@ class Callback:
     @property
     def code(self) -> str:
         """The authorization code; "" if there is none."""
-        return self._one("code")
+        return self._get_param("code")
 
     @property
     def state(self) -> str:
         """The state of the authorization request."""
-        return self._one("state")
+        return self._get_param("state")
 
     @property
     def error(self) -> str:
         """The error code (4.1.2.1); "" if there is none."""
-        return self._one("error")
+        return self._get_param("error")
 
     def with_query(self, **changed: str) -> str:
         """Return the URL with some of its parameters changed."""
@@ -58,11 +58,11 @@ class Callback:
         query = {name: values[0] for name, values in parse_qs(parts.query).items()} | changed
         return urlunsplit((parts.scheme, parts.netloc, parts.path, urlencode(query), ""))
 
-    def _one(self, name: str) -> str:
+    def _get_param(self, name: str) -> str:
         return parse_qs(urlsplit(self.url).query).get(name, [""])[0]
 
     def __str__(self) -> str:
-        what = f"the error {self.error} {self._one('error_description')}" if self.error else "a code"
+        what = f"the error {self.error} {self._get_param('error_description')}" if self.error else "a code"
         return f"back to {self.redirect_uri} with {what}"
 
 

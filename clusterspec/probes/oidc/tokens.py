@@ -61,12 +61,12 @@ class Tokens:
     expires_in: int = field(default=0, compare=False)
 
     def __str__(self) -> str:
-        there = [
+        token_names = [
             name
             for name, value in (("an ID token", self.id_token), ("an access token", self.access_token))
             if value
         ]
-        return f"exchanged for {' and '.join(there) or 'nothing'}, good for {self.expires_in} s"
+        return f"exchanged for {' and '.join(token_names) or 'nothing'}, good for {self.expires_in} s"
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +106,7 @@ def exchange(
     else:
         pair = f"{quote_plus(client.client_id)}:{quote_plus(client.secret.reveal())}"
         headers["Authorization"] = f"Basic {b64encode(pair.encode()).decode()}"
-    answer = http.request(
+    response = http.request(
         vantage,
         "POST",
         token_endpoint,
@@ -115,15 +115,15 @@ def exchange(
         body=urlencode(form).encode(),
         timeout=timeout,
     )
-    if isinstance(answer, NetworkFailure):
-        return answer
-    found = parsed(answer.body)
-    if answer.status != _OK or not (found and found.get("access_token")):  # REQUIRED by RFC 6749 5.1
-        return refused(answer.status, found, answer.text)
-    expires = str(found.get("expires_in") or 0)
+    if isinstance(response, NetworkFailure):
+        return response
+    body = parsed(response.body)
+    if response.status != _OK or not (body and body.get("access_token")):  # REQUIRED by RFC 6749 5.1
+        return refused(response.status, body, response.text)
+    expires = str(body.get("expires_in") or 0)
     return Tokens(
-        str(found.get("id_token") or ""),
-        str(found.get("access_token") or ""),
+        str(body.get("id_token") or ""),
+        str(body.get("access_token") or ""),
         int(expires) if expires.isdecimal() else 0,
     )
 
@@ -140,8 +140,8 @@ def userinfo(
 ) -> JsonObject | Response | NetworkFailure:
     """Request the token's user (OpenID Connect Core 5.3); an answer without a subject is returned as it is."""
     headers = {"Authorization": f"Bearer {access_token}"}
-    answer = http.get(vantage, endpoint, verify=roots, headers=headers, timeout=timeout)
-    if isinstance(answer, NetworkFailure):
-        return answer
-    found = parsed(answer.body) if answer.status == _OK else None
-    return found if found and found.get("sub") else answer  # REQUIRED by Core 5.3.2
+    response = http.get(vantage, endpoint, verify=roots, headers=headers, timeout=timeout)
+    if isinstance(response, NetworkFailure):
+        return response
+    claims = parsed(response.body) if response.status == _OK else None
+    return claims if claims and claims.get("sub") else response  # REQUIRED by Core 5.3.2

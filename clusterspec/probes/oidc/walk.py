@@ -53,11 +53,9 @@ class Page:
         return parsed(self.text.encode())
 
     def __str__(self) -> str:
-        where = bare(self.location)
+        target = bare(self.location)
         title = describe(written(self.text, "title", "h1"), 120)
-        return (
-            f"HTTP {self.status} from {bare(self.url)}{f', a redirect to {where}' if where else f': {title}'}"
-        )
+        return f"HTTP {self.status} from {bare(self.url)}{f', a redirect to {target}' if target else f': {title}'}"
 
 
 def bare(url: str) -> str:
@@ -90,15 +88,15 @@ class Walker:
         self, url: str, fields: Mapping[str, str], headers: Mapping[str, str] = _NO_HEADERS
     ) -> Page | NetworkFailure:
         """Send a form."""
-        sent = {"Content-Type": "application/x-www-form-urlencoded", **headers}
-        return self._send("POST", url, sent, urlencode(fields).encode())
+        all_headers = {"Content-Type": "application/x-www-form-urlencoded", **headers}
+        return self._send("POST", url, all_headers, urlencode(fields).encode())
 
     def post_json(
         self, url: str, document: Mapping[str, Any], headers: Mapping[str, str] = _NO_HEADERS
     ) -> Page | NetworkFailure:
         """Send JSON."""
-        sent = {"Content-Type": "application/json", "Accept": "application/json", **headers}
-        return self._send("POST", url, sent, json.dumps(document).encode())
+        all_headers = {"Content-Type": "application/json", "Accept": "application/json", **headers}
+        return self._send("POST", url, all_headers, json.dumps(document).encode())
 
     def follow(self, page: Page | NetworkFailure, stop: Callable[[str], bool]) -> Page | NetworkFailure:
         """Follow redirects; one whose URL `stop` accepts is returned, not followed."""
@@ -109,7 +107,7 @@ class Walker:
             self.get,
             lambda hop: not stop(hop.target),
             requests=_HOPS,
-            target=lambda _, led: led.location,
+            target=lambda _, next_page: next_page.location,
         )
         return last if isinstance(last, NetworkFailure) else last.answer
 
@@ -119,7 +117,7 @@ class Walker:
         if urlsplit(url).scheme not in {"http", "https"} or not host_of(url):
             return Malformed("the URL is not a valid HTTP(S) URL")
         try:
-            answer = http.request(
+            response = http.request(
                 self.vantage,
                 method,
                 url,
@@ -131,6 +129,6 @@ class Walker:
             )
         except ValueError:  # requests parses a redirect even if it does not follow it
             return Malformed("the URL or its redirect target is not a valid HTTP(S) URL")
-        if isinstance(answer, NetworkFailure):
-            return answer
-        return Page(url, answer.status, answer.headers, answer.text)
+        if isinstance(response, NetworkFailure):
+            return response
+        return Page(url, response.status, response.headers, response.text)

@@ -27,20 +27,24 @@ ACCOUNT_NOT_REGISTERED = Rule(
 
 def settings(api: Api, name: str) -> JsonObject:
     """Return `spec.acme`, which names Secrets and contains none. Raises CannotObserve."""
-    return part(_issuer(api, name), "spec", "acme")
+    return part(_get_issuer(api, name), "spec", "acme")
 
 
 def lacking(api: Api, name: str, directory: str, shown_as: str) -> tuple[Finding, ...]:
     """Return why an issuer is not Ready with an account at this directory. shown_as: its name in the finding."""
-    found = _issuer(api, name)
-    ready = part({each["type"]: each for each in parts(found, "status", "conditions")}, "Ready")
-    current = ready.get("observedGeneration") == part(found, "metadata").get("generation")
-    account = str(part(found, "status", "acme").get("uri", ""))
+    issuer = _get_issuer(api, name)
+    ready = part(
+        {condition["type"]: condition for condition in parts(issuer, "status", "conditions")}, "Ready"
+    )
+    current = ready.get("observedGeneration") == part(issuer, "metadata").get("generation")
+    account = str(part(issuer, "status", "acme").get("uri", ""))
     if current and ready.get("status") == "True" and urlsplit(account).netloc == urlsplit(directory).netloc:
         return ()
-    why = ready.get("message") if current else "cert-manager has not finished its attempt"
-    return (Finding.of(ACCOUNT_NOT_REGISTERED, Ref("ClusterIssuer", "", shown_as), f"at {directory}: {why}"),)
+    reason = ready.get("message") if current else "cert-manager has not finished its attempt"
+    return (
+        Finding.of(ACCOUNT_NOT_REGISTERED, Ref("ClusterIssuer", "", shown_as), f"at {directory}: {reason}"),
+    )
 
 
-def _issuer(api: Api, name: str) -> JsonObject:
+def _get_issuer(api: Api, name: str) -> JsonObject:
     return api.get(f"the ClusterIssuer {name}", f"/apis/cert-manager.io/v1/clusterissuers/{name}") or {}

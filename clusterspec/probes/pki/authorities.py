@@ -14,7 +14,7 @@ import certifi
 
 from clusterspec.probes import memory
 
-_OF_THIS_RUN = "CLUSTERSPEC_AUTHORITIES"
+_CA_FILE_VARIABLE = "CLUSTERSPEC_AUTHORITIES"
 """Passes the CA file to a run's processes. SSL_CERT_FILE would also affect the command under `verify`."""
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _HASHED = re.compile(r"[0-9a-f]{8}\.\d+")
@@ -29,28 +29,28 @@ def trusted(roots: Path | None = None) -> Path:
 
     In order of precedence: `roots`, the file passed to `trusting`, OpenSSL's system store, Mozilla's bundle.
     """
-    if named := roots or os.environ.get(_OF_THIS_RUN):
-        return Path(named)
+    if configured := roots or os.environ.get(_CA_FILE_VARIABLE):
+        return Path(configured)
     system = ssl.get_default_verify_paths()
-    changed = tuple(Path(place).stat().st_mtime_ns for place in (system.cafile, system.capath) if place)
-    return _of_this_machine(system.cafile, system.capath, changed)
+    changed = tuple(Path(path).stat().st_mtime_ns for path in (system.cafile, system.capath) if path)
+    return _build_system_bundle(system.cafile, system.capath, changed)
 
 
 @contextlib.contextmanager
 def trusting(file: Path) -> Generator[None]:
     """Make this process and its children trust the CAs in a PEM file instead of the system's."""
-    before = os.environ.get(_OF_THIS_RUN)
-    os.environ[_OF_THIS_RUN] = str(file.absolute())
+    before = os.environ.get(_CA_FILE_VARIABLE)
+    os.environ[_CA_FILE_VARIABLE] = str(file.absolute())
     try:
         yield
     finally:
-        os.environ.pop(_OF_THIS_RUN, None)
-        os.environ.update({} if before is None else {_OF_THIS_RUN: before})
+        os.environ.pop(_CA_FILE_VARIABLE, None)
+        os.environ.update({} if before is None else {_CA_FILE_VARIABLE: before})
 
 
 def extend_bundle(bundle: Path) -> Path:
     """Return a PEM file with the CAs of a bundle and the private CAs that `trusting` has added."""
-    if _OF_THIS_RUN not in os.environ or not bundle.is_file():
+    if _CA_FILE_VARIABLE not in os.environ or not bundle.is_file():
         return bundle
     return memory.kept("authorities", b"".join(certificates(bundle).values()) + added())
 
@@ -68,11 +68,13 @@ def for_git(roots: Path | None = None) -> tuple[str, ...]:
     """
     variables = os.environ.keys()
     by_openssl = variables & {"SSL_CERT_FILE", "SSL_CERT_DIR"} and "GIT_SSL_CAINFO" not in variables
-    return (f"GIT_SSL_CAINFO={trusted(roots)}",) if roots or _OF_THIS_RUN in variables or by_openssl else ()
+    return (
+        (f"GIT_SSL_CAINFO={trusted(roots)}",) if roots or _CA_FILE_VARIABLE in variables or by_openssl else ()
+    )
 
 
 @lru_cache(maxsize=4)
-def _of_this_machine(file: str | None, folder: str | None, _changed: tuple[int, ...]) -> Path:
+def _build_system_bundle(file: str | None, folder: str | None, _changed: tuple[int, ...]) -> Path:
     in_file, in_folder = certificates(Path(file)) if file else {}, Certificates()
     for entry in sorted(Path(folder).glob("*")) if folder else ():
         # Like OpenSSL, skip dangling links to removed certificates.

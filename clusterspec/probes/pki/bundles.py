@@ -18,11 +18,11 @@ from clusterspec.probes.pki import authorities
 def beside_the_system(file: Path) -> Generator[Path]:
     """Yield a PEM file with the certificates of a file and the machine's. Raises OSError or ValueError."""
     try:
-        named = x509.load_pem_x509_certificates(file.read_bytes())
+        extra_cas = x509.load_pem_x509_certificates(file.read_bytes())
     except ValueError:
         raise ValueError("it has no certificate in PEM format") from None
     with NamedTemporaryFile(prefix="clusterspec-authorities-", suffix=".pem") as bundle:
-        bundle.writelines(certificate.public_bytes(Encoding.PEM) for certificate in named)
+        bundle.writelines(certificate.public_bytes(Encoding.PEM) for certificate in extra_cas)
         bundle.write(memory.read(authorities.trusted()))
         bundle.flush()
         yield Path(bundle.name)

@@ -39,7 +39,7 @@ class Solver:
     @property
     def challenges(self) -> frozenset[str]:
         """The types of challenge: "DNS-01", "HTTP-01"."""
-        return frozenset(each for each in ("DNS-01", "HTTP-01") if each in self.kind)
+        return frozenset(challenge for challenge in ("DNS-01", "HTTP-01") if challenge in self.kind)
 
     def is_for(self, domain: str) -> bool:
         """Return whether the solver's selector covers a domain."""
@@ -90,7 +90,10 @@ class CertificateResource:
 
     def names_one_of(self, issuers: Iterable[Issuer]) -> bool:
         """Tell whether its issuer is among these, an Issuer in its own namespace; issuers of other kinds always are."""
-        known = {("Issuer" if one.namespace else "ClusterIssuer", one.namespace, one.name) for one in issuers}
+        known = {
+            ("Issuer" if issuer.namespace else "ClusterIssuer", issuer.namespace, issuer.name)
+            for issuer in issuers
+        }
         kind, _, name = self.issuer.partition("/")
         if kind not in {"Issuer", "ClusterIssuer"}:
             return True
@@ -119,83 +122,92 @@ class IssuanceStep:
     reason: str = field(default="", compare=False)
 
     def __str__(self) -> str:
-        why = f" ({self.reason})" if self.reason else ""
-        return f"{self.kind} {self.namespace}/{self.name} of {self.of}: {self.state or 'no state'}{why}"
+        detail = f" ({self.reason})" if self.reason else ""
+        return f"{self.kind} {self.namespace}/{self.name} of {self.of}: {self.state or 'no state'}{detail}"
 
 
 def issuers(api: Api) -> tuple[Issuer, ...]:
     """Return the ClusterIssuers, and the Issuers of all namespaces, sorted; without those of scenarios."""
-    found = [
+    resources = [
         *api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers", labelSelector=NOT_OURS),
         *api.list("the Issuers", f"{_GROUP}/issuers", labelSelector=NOT_OURS),
     ]
-    return tuple(sorted(map(_issuer, found), key=lambda one: (one.namespace, one.name)))
+    return tuple(sorted(map(_parse_issuer, resources), key=lambda issuer: (issuer.namespace, issuer.name)))
 
 
 def certificate_resources(
     api: Api, namespace: str = "", selector: str = ""
 ) -> tuple[CertificateResource, ...]:
     """Return the Certificate objects of a namespace ("": of all), sorted. selector: by labels."""
-    found = api.list(
+    resources = api.list(
         f"the Certificates of {namespace or 'all namespaces'}",
         _path(_GROUP, namespace, "certificates"),
         labelSelector=selector,
     )
-    return tuple(sorted(map(_certificate, found), key=lambda one: (one.namespace, one.name)))
+    return tuple(
+        sorted(
+            map(_parse_certificate, resources),
+            key=lambda certificate: (certificate.namespace, certificate.name),
+        )
+    )
 
 
 def issuance_steps(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
     """Return the CertificateRequests, Orders and Challenges of a namespace ("": of all), in this order."""
-    return (*_requests(api, namespace), *_orders(api, namespace), *challenges(api, namespace))
+    return (*_list_requests(api, namespace), *_list_orders(api, namespace), *challenges(api, namespace))
 
 
 def challenges(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
     """Return the pending challenges: cert-manager deletes the others."""
-    where = _path(_ACME, namespace, "challenges")
-    return tuple(map(_challenge, api.list("the challenges", where)))
+    path = _path(_ACME, namespace, "challenges")
+    return tuple(map(_parse_challenge, api.list("the challenges", path)))
 
 
 def presented(api: Api) -> frozenset[str]:
     """Return the types of challenge ("DNS-01") of the last hour, by their events."""
-    found = (_PRESENTED.search(event.message) for event in events(api))
-    return frozenset(match[1] for match in found if match)
+    matches = (_PRESENTED.search(event.message) for event in events(api))
+    return frozenset(match[1] for match in matches if match)
 
 
 def stored(api: Api, namespace: str, secret: str) -> Certificate | None:
     """Return the certificate in a Secret; None without one. Raises CannotObserve."""
     what = f"the certificate in Secret {namespace}/{secret}"
-    found = api.get(what, f"/api/v1/namespaces/{namespace}/secrets/{secret}", optional=True) or {}
-    pem = part(found, "data").get("tls.crt")
+    resource = api.get(what, f"/api/v1/namespaces/{namespace}/secrets/{secret}", optional=True) or {}
+    pem = part(resource, "data").get("tls.crt")
     return certificates.read(b64decode(pem), what) if pem else None
 
 
 def bundles(api: Api, name: str, key: str) -> Mapping[str, tuple[Certificate, ...]]:
     """Return the root certificates in the ConfigMaps of this name, by their namespaces."""
     what = f"the trust bundles {name}"
-    found = api.list(what, "/api/v1/configmaps", fieldSelector=f"metadata.name={name}")
+    config_maps = api.list(what, "/api/v1/configmaps", fieldSelector=f"metadata.name={name}")
     return {
-        part(one, "metadata")["namespace"]: certificates.read_all(
-            str(part(one, "data").get(key, "")).encode(), what
+        part(config_map, "metadata")["namespace"]: certificates.read_all(
+            str(part(config_map, "data").get(key, "")).encode(), what
         )
-        for one in found
+        for config_map in config_maps
     }
 
 
 def update_keys(api: Api, namespace: str, issuer: str = "") -> Mapping[str, str]:
     """Return the digests of the TSIG keys of one ClusterIssuer or all, by their names. namespace: cert-manager's."""
-    ways = (
+    solvers = (
         part(solver, "dns01", "rfc2136")
         for item in api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers")
         if issuer in {"", item["metadata"]["name"]}
         for solver in parts(item, "spec", "acme", "solvers")
     )
     references = {
-        way["tsigKeyName"]: part(way, "tsigSecretSecretRef") for way in ways if "tsigKeyName" in way
+        rfc2136["tsigKeyName"]: part(rfc2136, "tsigSecretSecretRef")
+        for rfc2136 in solvers
+        if "tsigKeyName" in rfc2136
     }
-    found = {name: secrets.read(api, namespace, one["name"]) for name, one in references.items()}
+    key_secrets = {
+        name: secrets.read(api, namespace, reference["name"]) for name, reference in references.items()
+    }
     return {
-        name: one.digests.get(references[name].get("key", ""), "") if one else ""
-        for name, one in found.items()
+        name: secret.digests.get(references[name].get("key", ""), "") if secret else ""
+        for name, secret in key_secrets.items()
     }
 
 
@@ -203,42 +215,42 @@ def _path(group: str, namespace: str, plural: str) -> str:
     return f"{group}/namespaces/{namespace}/{plural}" if namespace else f"{group}/{plural}"
 
 
-def _ready(item: JsonObject) -> tuple[bool, str]:
+def _parse_ready(item: JsonObject) -> tuple[bool, str]:
     """Return whether the condition Ready is True, and its reason and message."""
-    for one in parts(item, "status", "conditions"):
-        if one.get("type") == "Ready":
-            why = ": ".join(filter(None, [one.get("reason"), one.get("message")]))
-            return one.get("status") == "True", why
+    for condition in parts(item, "status", "conditions"):
+        if condition.get("type") == "Ready":
+            detail = ": ".join(filter(None, [condition.get("reason"), condition.get("message")]))
+            return condition.get("status") == "True", detail
     return False, "no Ready condition"
 
 
-def _issuer(item: JsonObject) -> Issuer:
-    ready, reason = _ready(item)
+def _parse_issuer(item: JsonObject) -> Issuer:
+    ready, reason = _parse_ready(item)
     acme = part(item, "spec", "acme")
     return Issuer(
         name=part(item, "metadata")["name"],
         ready=ready,
         reason=reason,
         directory=acme.get("server", ""),
-        solvers=tuple(map(_solver, parts(acme, "solvers"))),
+        solvers=tuple(map(_parse_solver, parts(acme, "solvers"))),
         namespace=part(item, "metadata").get("namespace", ""),
     )
 
 
-def _solver(item: JsonObject) -> Solver:
-    ways = [
+def _parse_solver(item: JsonObject) -> Solver:
+    methods = [
         f"{word} by {next(iter(part(item, key)), 'nothing')}"
         for key, word in (("dns01", "DNS-01"), ("http01", "HTTP-01"))
         if key in item
     ]
     selector = part(item, "selector")
     zones = (*(selector.get("dnsZones") or ()), *(selector.get("dnsNames") or ()))
-    return Solver(" and ".join(ways) or "nothing", zones)
+    return Solver(" and ".join(methods) or "nothing", zones)
 
 
-def _certificate(item: JsonObject) -> CertificateResource:
+def _parse_certificate(item: JsonObject) -> CertificateResource:
     metadata, spec, status = part(item, "metadata"), part(item, "spec"), part(item, "status")
-    ready, reason = _ready(item)
+    ready, reason = _parse_ready(item)
     issuer = part(spec, "issuerRef")
     names = [*(spec.get("dnsNames") or ()), *(spec.get("ipAddresses") or ())]
     return CertificateResource(
@@ -250,35 +262,39 @@ def _certificate(item: JsonObject) -> CertificateResource:
         ready=ready,
         reason=reason,
         revision=status.get("revision", 0),
-        not_after=_moment(status.get("notAfter")),
-        renewal=_moment(status.get("renewalTime")),
+        not_after=_parse_time(status.get("notAfter")),
+        renewal=_parse_time(status.get("renewalTime")),
     )
 
 
-def _requests(api: Api, namespace: str) -> list[IssuanceStep]:
-    found: list[IssuanceStep] = []
+def _list_requests(api: Api, namespace: str) -> list[IssuanceStep]:
+    steps: list[IssuanceStep] = []
     for item in api.list("the requests", _path(_GROUP, namespace, "certificaterequests")):
         metadata = part(item, "metadata")
-        ready, reason = _ready(item)
-        of = part(metadata, "annotations").get(_CERTIFICATE_OF, "")
+        ready, reason = _parse_ready(item)
+        certificate = part(metadata, "annotations").get(_CERTIFICATE_OF, "")
         state = "Ready" if ready else "not Ready"
-        found.append(
-            IssuanceStep("CertificateRequest", metadata["namespace"], metadata["name"], of, state, reason)
+        steps.append(
+            IssuanceStep(
+                "CertificateRequest", metadata["namespace"], metadata["name"], certificate, state, reason
+            )
         )
-    return found
+    return steps
 
 
-def _orders(api: Api, namespace: str) -> list[IssuanceStep]:
-    found: list[IssuanceStep] = []
+def _list_orders(api: Api, namespace: str) -> list[IssuanceStep]:
+    steps: list[IssuanceStep] = []
     for item in api.list("the orders", _path(_ACME, namespace, "orders")):
         metadata, status = part(item, "metadata"), part(item, "status")
-        of = part(metadata, "annotations").get(_CERTIFICATE_OF, "")
+        certificate = part(metadata, "annotations").get(_CERTIFICATE_OF, "")
         state, reason = status.get("state", ""), status.get("reason", "")
-        found.append(IssuanceStep("Order", metadata["namespace"], metadata["name"], of, state, reason))
-    return found
+        steps.append(
+            IssuanceStep("Order", metadata["namespace"], metadata["name"], certificate, state, reason)
+        )
+    return steps
 
 
-def _challenge(item: JsonObject) -> IssuanceStep:
+def _parse_challenge(item: JsonObject) -> IssuanceStep:
     metadata, spec, status = part(item, "metadata"), part(item, "spec"), part(item, "status")
     name = f"*.{spec.get('dnsName', '')}" if spec.get("wildcard") else spec.get("dnsName", "")
     return IssuanceStep(
@@ -291,5 +307,5 @@ def _challenge(item: JsonObject) -> IssuanceStep:
     )
 
 
-def _moment(text: str | None) -> datetime | None:
+def _parse_time(text: str | None) -> datetime | None:
     return datetime.fromisoformat(text) if text else None

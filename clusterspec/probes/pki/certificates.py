@@ -73,7 +73,7 @@ def read(pem: bytes, origin: str) -> Certificate:
     except ValueError as error:
         what = "a certificate"
         raise CannotObserve(what, origin, str(error)) from error
-    return _parsed(certificate)
+    return _parse_certificate(certificate)
 
 
 def read_all(pem: bytes, origin: str) -> tuple[Certificate, ...]:
@@ -81,7 +81,7 @@ def read_all(pem: bytes, origin: str) -> tuple[Certificate, ...]:
     if not pem.strip():
         return ()
     try:
-        return tuple(map(_parsed, x509.load_pem_x509_certificates(pem)))
+        return tuple(map(_parse_certificate, x509.load_pem_x509_certificates(pem)))
     except ValueError as error:
         what = "certificates"
         raise CannotObserve(what, origin, str(error)) from error
@@ -96,10 +96,10 @@ def alternative_names(certificate: x509.Certificate) -> tuple[str, ...]:
     return tuple(sorted(str(name.value) for name in names))
 
 
-def _parsed(certificate: x509.Certificate) -> Certificate:
+def _parse_certificate(certificate: x509.Certificate) -> Certificate:
     return Certificate(
         subject=certificate.subject.rfc4514_string(),
-        key=_described(certificate.public_key()),
+        key=_describe_key(certificate.public_key()),
         fingerprint=certificate.fingerprint(hashes.SHA256()).hex(),
         public_key=_digest(certificate.public_key()),
         not_before=certificate.not_valid_before_utc,
@@ -132,7 +132,7 @@ def public_key_of(private_pem: bytes, origin: str) -> str:
     return _digest(key.public_key())
 
 
-def _described(key: object) -> str:
+def _describe_key(key: object) -> str:
     match key:
         case rsa.RSAPublicKey():
             return f"RSA {key.key_size}"

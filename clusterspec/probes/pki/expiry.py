@@ -47,50 +47,54 @@ def of_servers(
 ) -> tuple[Validity | NetworkFailure, ...]:
     """Return the certificate that each server presents. places: addresses by the servers' names."""
 
-    def ask(name: str) -> Validity | NetworkFailure:
-        shown = tls.handshake(vantage, places[name], port, None)
-        return shown if isinstance(shown, NetworkFailure) else Validity.of(name, shown.not_after)
+    def read_validity(name: str) -> Validity | NetworkFailure:
+        handshake = tls.handshake(vantage, places[name], port, None)
+        return handshake if isinstance(handshake, NetworkFailure) else Validity.of(name, handshake.not_after)
 
-    return tuple(at_once(ask, places).values())
+    return tuple(at_once(read_validity, places).values())
 
 
 def of_the_operator(api: Api) -> tuple[Validity, ...]:
     """Return the client certificate of the kubeconfig; none if it authenticates otherwise."""
     file: Any = api.client.configuration.cert_file
-    return _all("the kubeconfig", memory.read(Path(file))) if file else ()
+    return _parse_validities("the kubeconfig", memory.read(Path(file))) if file else ()
 
 
 def of_authorities(api: Api) -> tuple[Validity, ...]:
     """Return the CAs that the API server trusts for clients and for its front proxy."""
-    found = part(api.get("the CAs of the API server", _AUTHENTICATION, optional=True) or {}, "data")
+    config = part(api.get("the CAs of the API server", _AUTHENTICATION, optional=True) or {}, "data")
     return tuple(
-        each
-        for key, text in sorted(found.items())
+        validity
+        for key, text in sorted(config.items())
         if key.endswith("ca-file")
-        for each in _all(key, str(text).encode())
+        for validity in _parse_validities(key, str(text).encode())
     )
 
 
 def of_webhooks(api: Api) -> tuple[Validity, ...]:
     """Return the CAs by which the API server verifies webhooks and aggregated APIs."""
     return tuple(
-        each
-        for owner, client in _clients(api)
+        validity
+        for owner, client in _list_client_configs(api)
         if client.get("caBundle")
-        for each in _all(owner, b64decode(client["caBundle"]))
+        for validity in _parse_validities(owner, b64decode(client["caBundle"]))
     )
 
 
-def _clients(api: Api) -> Iterator[tuple[str, JsonObject]]:
+def _list_client_configs(api: Api) -> Iterator[tuple[str, JsonObject]]:
     """Yield the name and the object holding `caBundle` for each webhook and aggregated API."""
     for plural in ("validatingwebhookconfigurations", "mutatingwebhookconfigurations"):
         for item in api.list(f"the {plural}", f"{_ADMISSION}/{plural}"):
-            yield from ((each["name"], part(each, "clientConfig")) for each in parts(item, "webhooks"))
+            yield from (
+                (webhook["name"], part(webhook, "clientConfig")) for webhook in parts(item, "webhooks")
+            )
     for item in api.list("the CustomResourceDefinitions", _DEFINITIONS):
         yield item["metadata"]["name"], part(item, "spec", "conversion", "webhook", "clientConfig")
     for item in api.list("the APIServices", _APIS):
         yield item["metadata"]["name"], part(item, "spec")
 
 
-def _all(owner: str, pem: bytes) -> tuple[Validity, ...]:
-    return tuple(Validity.of(owner, each.not_after) for each in certificates.read_all(pem, owner))
+def _parse_validities(owner: str, pem: bytes) -> tuple[Validity, ...]:
+    return tuple(
+        Validity.of(owner, certificate.not_after) for certificate in certificates.read_all(pem, owner)
+    )

@@ -25,8 +25,8 @@ def roots(api: Api, namespace: str, issuer: str) -> bytes:
 
     """
     what = f"the CA of the issuer {issuer}"
-    found = api.get(what, f"{_ISSUERS}/{issuer}") or {}
-    name = part(found, "spec", "ca").get("secretName")
+    cluster_issuer = api.get(what, f"{_ISSUERS}/{issuer}") or {}
+    name = part(cluster_issuer, "spec", "ca").get("secretName")
     if not name:
         raise CannotObserve(what, api.vantage.name, "it is not of kind CA")
     secret = api.get(what, f"/api/v1/namespaces/{namespace}/secrets/{name}") or {}

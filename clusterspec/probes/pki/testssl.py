@@ -64,11 +64,11 @@ class Report:
 
     def of(self, check: str) -> str:
         """Return the result of a check; "" if there is none."""
-        return next((one.finding for one in self.findings if one.check == check), "")
+        return next((entry.finding for entry in self.findings if entry.check == check), "")
 
     def of_severity(self, severity: str) -> tuple[Result, ...]:
         """Return the findings of this severity or above."""
-        return tuple(one for one in self.findings if one.rank >= SEVERITIES.index(severity))
+        return tuple(entry for entry in self.findings if entry.rank >= SEVERITIES.index(severity))
 
     def __str__(self) -> str:
         weaknesses = "; ".join(map(str, self.of_severity("LOW")))
@@ -88,14 +88,14 @@ def scan(
     """
     what = f"the TLS of {host} with testssl.sh"
     trusted = authorities.added(roots)
-    done = vantage.run(("sh", "-c", _SCRIPT, "sh", host, address), timeout=timeout, stdin=trusted)
-    found = parse(done.stdout)
-    if not found.findings or done.returncode:
-        raise CannotObserve(what, vantage.name, done.stderr.strip() or f"{len(found.findings)} findings")
-    problems = [one for one in found.findings if one.id == "scanProblem" or one.severity == "FATAL"]
+    process = vantage.run(("sh", "-c", _SCRIPT, "sh", host, address), timeout=timeout, stdin=trusted)
+    report = parse(process.stdout)
+    if not report.findings or process.returncode:
+        raise CannotObserve(what, vantage.name, process.stderr.strip() or f"{len(report.findings)} findings")
+    problems = [entry for entry in report.findings if entry.id == "scanProblem" or entry.severity == "FATAL"]
     if problems:
         raise CannotObserve(what, vantage.name, "; ".join(map(str, problems)))
-    return found
+    return report
 
 
 def parse(text: str) -> Report:
@@ -104,4 +104,6 @@ def parse(text: str) -> Report:
         lines = listed(json.loads(text))
     except ValueError:
         return Report(())
-    return Report(tuple(Result(str(one["id"]), str(one["severity"]), str(one["finding"])) for one in lines))
+    return Report(
+        tuple(Result(str(entry["id"]), str(entry["severity"]), str(entry["finding"])) for entry in lines)
+    )

@@ -87,42 +87,42 @@ def handshake(
     """
     verifying = trusting(ca, named=server_name is not None)
 
-    def shake(context: ssl.SSLContext) -> tuple[list[bytes], str] | NetworkFailure:
+    def connect(context: ssl.SSLContext) -> tuple[list[bytes], str] | NetworkFailure:
         try:
             with (
                 vantage.dial(host, port, timeout=timeout) as plain,
                 context.wrap_socket(plain, server_hostname=server_name) as secure,
             ):
-                return _chain(secure), secure.version() or ""
+                return _get_chain(secure), secure.version() or ""
         except (OSError, EOFError) as error:
             failure = classify(error, after=timeout)
             if failure is None:
                 raise
             return failure
 
-    found = shake(verifying)
-    if isinstance(found, Untrusted):
-        blind = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        blind.check_hostname = False
-        blind.verify_mode = ssl.CERT_NONE
-        why_not = found.reason
-        found = shake(blind)
-        if not isinstance(found, NetworkFailure):
-            return _described(*found, why_not)
-    return found if isinstance(found, NetworkFailure) else _described(*found, "")
+    outcome = connect(verifying)
+    if isinstance(outcome, Untrusted):
+        unverified = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        unverified.check_hostname = False
+        unverified.verify_mode = ssl.CERT_NONE
+        why_not = outcome.reason
+        outcome = connect(unverified)
+        if not isinstance(outcome, NetworkFailure):
+            return _build_handshake(*outcome, why_not)
+    return outcome if isinstance(outcome, NetworkFailure) else _build_handshake(*outcome, "")
 
 
 def trusting(ca: Path | None, *, named: bool = True) -> ssl.SSLContext:
     """Return a client's context, which the caller must not change. ca: as for `handshake`; named: verify the name."""
     file = authorities.trusted(ca)
     with _loading:
-        return _trusting(file, memory.read(file), named=named)
+        return _create_context(file, memory.read(file), named=named)
 
 
 @lru_cache(maxsize=16)
-def _trusting(file: Path, _content: bytes, *, named: bool) -> ssl.SSLContext:
-    with memory.unshared([str(file)]) as (own,):
-        context = as_clients_do(ssl.create_default_context(cafile=own))
+def _create_context(file: Path, _content: bytes, *, named: bool) -> ssl.SSLContext:
+    with memory.unshared([str(file)]) as (ca_file,):
+        context = as_clients_do(ssl.create_default_context(cafile=ca_file))
     context.check_hostname = named
     return context
 
@@ -131,26 +131,28 @@ _loading = threading.Lock()
 """To load the system's roots takes about 0.1 s, so other threads wait for the first one."""
 
 
-def _chain(secure: ssl.SSLSocket) -> list[bytes]:
+def _get_chain(secure: ssl.SSLSocket) -> list[bytes]:
     """Return the sent certificates, in DER."""
     if hasattr(secure, "get_unverified_chain"):  # public since Python 3.13
         return list(cast("Any", secure).get_unverified_chain())
     inner = cast("Any", secure)._sslobj  # noqa: SLF001 - the only way before 3.13
-    return [ssl.PEM_cert_to_DER_cert(one.public_bytes()) for one in inner.get_unverified_chain()]
+    return [
+        ssl.PEM_cert_to_DER_cert(certificate.public_bytes()) for certificate in inner.get_unverified_chain()
+    ]
 
 
-def _described(chain: list[bytes], version: str, why_not: str) -> Handshake:
-    own = x509.load_der_x509_certificate(chain[0])
+def _build_handshake(chain: list[bytes], version: str, why_not: str) -> Handshake:
+    leaf = x509.load_der_x509_certificate(chain[0])
     return Handshake(
-        fingerprints=tuple(hashlib.sha256(one).hexdigest() for one in chain),
-        subject=own.subject.rfc4514_string(),
-        issuer=own.issuer.rfc4514_string(),
-        sans=alternative_names(own),
-        not_before=own.not_valid_before_utc,
-        not_after=own.not_valid_after_utc,
+        fingerprints=tuple(hashlib.sha256(certificate).hexdigest() for certificate in chain),
+        subject=leaf.subject.rfc4514_string(),
+        issuer=leaf.issuer.rfc4514_string(),
+        sans=alternative_names(leaf),
+        not_before=leaf.not_valid_before_utc,
+        not_after=leaf.not_valid_after_utc,
         verified=not why_not,
         why_not=why_not,
-        serial=f"{own.serial_number:x}",
+        serial=f"{leaf.serial_number:x}",
         version=version,
         chain=tuple(chain),
     )

@@ -39,9 +39,9 @@ def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -
     reply = http.get(vantage, directory, verify=verify)
     urls = (parsed(reply.body) if isinstance(reply, http.Response) else None) or {}
     if "newAccount" not in urls or "newNonce" not in urls:
-        return Account(_refusal(vantage, reply))
+        return Account(_describe_refusal(vantage, reply))
     identities = tuple(part(urls, "meta").get("caaIdentities") or ())
-    key = _key(pem)
+    key = _parse_key(pem)
     if key is None:
         return Account("the account's Secret holds no private key", identities)
     algorithm: Any = "RS256" if isinstance(key, RSAKey) else f"ES{key.curve_name[-3:].replace('521', '512')}"
@@ -58,15 +58,15 @@ def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -
         )
         body, headers = json.dumps(signed).encode(), {"Content-Type": "application/jose+json"}
         reply = http.request(vantage, "POST", urls["newAccount"], verify=verify, headers=headers, body=body)
-        said = (parsed(reply.body) if isinstance(reply, http.Response) else None) or {}
-        if said.get("status") == "valid":
+        document = (parsed(reply.body) if isinstance(reply, http.Response) else None) or {}
+        if document.get("status") == "valid":
             return Account("", identities)
-        if not str(said.get("type")).endswith(":badNonce"):
+        if not str(document.get("type")).endswith(":badNonce"):
             break
-    return Account(_refusal(vantage, reply), identities)
+    return Account(_describe_refusal(vantage, reply), identities)
 
 
-def _key(pem: bytes) -> RSAKey | ECKey | None:
+def _parse_key(pem: bytes) -> RSAKey | ECKey | None:
     for kind in (RSAKey, ECKey):
         try:
             key = kind.import_key(pem)
@@ -76,15 +76,15 @@ def _key(pem: bytes) -> RSAKey | ECKey | None:
     return None
 
 
-def _refusal(vantage: Vantage, reply: http.Response | NetworkFailure) -> str:
+def _describe_refusal(vantage: Vantage, reply: http.Response | NetworkFailure) -> str:
     if isinstance(reply, NetworkFailure):
         return str(reply)
     if reply.status == HTTPStatus.TOO_MANY_REQUESTS or reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
         raise CannotObserve("the ACME account", vantage.name, str(reply))
-    said = parsed(reply.body) or {}
-    if "type" in said:
-        return f"{str(said['type']).rpartition(':')[2]}: {said.get('detail', '')}"
-    return f"the account is {said['status']}" if "status" in said else str(reply)
+    document = parsed(reply.body) or {}
+    if "type" in document:
+        return f"{str(document['type']).rpartition(':')[2]}: {document.get('detail', '')}"
+    return f"the account is {document['status']}" if "status" in document else str(reply)
 
 
 def is_permitted(records: Iterable[str], identities: Iterable[str], *, wildcard: bool) -> bool:
@@ -95,5 +95,5 @@ def is_permitted(records: Iterable[str], identities: Iterable[str], *, wildcard:
         if int(flags) & _CRITICAL and tag.lower() not in _TAGS:
             return False
         by_tag.setdefault(tag.lower(), set()).add(value.strip('"').partition(";")[0].strip().lower())
-    named = (by_tag.get("issuewild") if wildcard else None) or by_tag.get("issue")
-    return named is None or not named.isdisjoint(identities)
+    permitted = (by_tag.get("issuewild") if wildcard else None) or by_tag.get("issue")
+    return permitted is None or not permitted.isdisjoint(identities)

@@ -78,15 +78,17 @@ def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
     """Yield the values that workload containers read at startup, except files that they reload."""
     objects = snapshots.take(api, "Pod", "Secret", "ConfigMap")
     for pod in running_pods(objects):
-        owner = next((one.workload for one in templates if one.owns(pod)), None)
+        owner = next((template.workload for template in templates if template.owns(pod)), None)
         if owner is None:
             continue
         statuses = [
             *parts(pod, "status", "initContainerStatuses"),
             *parts(pod, "status", "containerStatuses"),
         ]
-        by_name = {each["name"]: each for each in statuses}
-        words = " ".join(f"{each['name']} {each.get('args')}" for each in containers_of(pod["spec"]))
+        by_name = {status["name"]: status for status in statuses}
+        words = " ".join(
+            f"{container['name']} {container.get('args')}" for container in containers_of(pod["spec"])
+        )
         for reading in readings(pod["spec"]):
             status = by_name.get(reading.container, {})
             started = (part(status, "state", "running") or part(status, "state", "terminated")).get(
@@ -96,22 +98,24 @@ def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
             if not started or not source or (reading.how == "folder" and _RELOADS.search(words)):
                 continue
             process = (pod["spec"]["nodeName"], status.get("containerID", "").rpartition("/")[2], started)
-            read = {key: each for key, each in values_of(source).items() if reading.key in {"", key}}
+            read = {key: content for key, content in values_of(source).items() if reading.key in {"", key}}
             if reading.how != "folder" or not any(map(_FOLLOWED.search, read.values())):
                 # The `unseal` module tests unseal keys.
-                for key, content in (each for each in read.items() if "unseal" not in each[0]):
-                    yield Value(owner, *process, reading, ref_of(source), key, _written(source), content)
+                for key, content in (entry for entry in read.items() if "unseal" not in entry[0]):
+                    yield Value(
+                        owner, *process, reading, ref_of(source), key, _get_last_write(source), content
+                    )
 
 
-def _written(source: JsonObject) -> str:
-    writes = [each["time"] for each in parts(source, "metadata", "managedFields") if each.get("time")]
+def _get_last_write(source: JsonObject) -> str:
+    writes = [entry["time"] for entry in parts(source, "metadata", "managedFields") if entry.get("time")]
     return max([*writes, part(source, "metadata").get("creationTimestamp") or ""])
 
 
 def at_start(found: Sequence[Value], remembered: Mapping[str, str]) -> dict[str, str]:
     """Return the fingerprint that each value had at its container's start, where this or an earlier run saw it."""
-    earlier = {one.name: remembered[one.name] for one in found if one.name in remembered}
-    return earlier | {one.name: one.fingerprint for one in found if one.written <= one.started}
+    earlier = {value.name: remembered[value.name] for value in found if value.name in remembered}
+    return earlier | {value.name: value.fingerprint for value in found if value.written <= value.started}
 
 
 def untried(
@@ -121,44 +125,46 @@ def untried(
     rights.need_exec("that of the probe")  # only a run that finds a later write uses it
     outputs: dict[tuple[str, ...], str] = {}
 
-    def on_node(one: Value, *place: str) -> str:
-        argv = ("/bin/sh", "-c", _SCRIPT, "sh", one.container_id, one.reading.how, *place)
+    def on_node(value: Value, *place: str) -> str:
+        argv = ("/bin/sh", "-c", _SCRIPT, "sh", value.container_id, value.reading.how, *place)
         if argv not in outputs:
-            done = at_node(one.node).run(argv)
-            if done.returncode:  # its output may hold secrets
-                raise CannotObserve(f"what {one.workload} has read", one.node, f"status {done.returncode}")
-            outputs[argv] = done.stdout
+            process = at_node(value.node).run(argv)
+            if process.returncode:  # its output may hold secrets
+                raise CannotObserve(
+                    f"what {value.workload} has read", value.node, f"status {process.returncode}"
+                )
+            outputs[argv] = process.stdout
         return outputs[argv]
 
     changed: dict[tuple[str, str], list[Value]] = {}
-    for one in found:
-        if known[one.name] != one.fingerprint if one.name in known else _differs(one, on_node):
-            changed.setdefault((one.source, one.workload), []).append(one)
-    return in_order(map(_finding, changed.values()))
+    for value in found:
+        if known[value.name] != value.fingerprint if value.name in known else _differs(value, on_node):
+            changed.setdefault((value.source, value.workload), []).append(value)
+    return in_order(map(_report_change, changed.values()))
 
 
-def _differs(one: Value, on_node: Callable[..., str]) -> bool:
-    if one.reading.how == "variable":
-        name = one.reading.target + ("" if one.reading.key else one.key)
-        pairs = (each.partition(b"=") for each in b64decode(on_node(one)).split(b"\0"))
+def _differs(value: Value, on_node: Callable[..., str]) -> bool:
+    if value.reading.how == "variable":
+        name = value.reading.target + ("" if value.reading.key else value.key)
+        pairs = (entry.partition(b"=") for entry in b64decode(on_node(value)).split(b"\0"))
         variables = {key: value for key, _, value in pairs}
         # Some programs overwrite their environment.
-        return variables.get(name.encode(), one.content) != one.content
-    said = on_node(one, one.reading.target, one.key)
-    checksum, stamp = re.search(r"\b[0-9a-f]{64}\b", said), _STAMP.match(said)
-    if checksum and checksum[0] != hashlib.sha256(one.content).hexdigest():
+        return variables.get(name.encode(), value.content) != value.content
+    output = on_node(value, value.reading.target, value.key)
+    checksum, stamp = re.search(r"\b[0-9a-f]{64}\b", output), _STAMP.match(output)
+    if checksum and checksum[0] != hashlib.sha256(value.content).hexdigest():
         return True
-    return stamp is not None and "{}-{}-{}T{}:{}:{}Z".format(*stamp.groups()) > one.started
+    return stamp is not None and "{}-{}-{}T{}:{}:{}Z".format(*stamp.groups()) > value.started
 
 
-def _finding(changed: Sequence[Value]) -> Finding:
+def _report_change(changed: Sequence[Value]) -> Finding:
     # For a directory mount, the kubelet shows only that some file changed.
-    one, keys = changed[0], " or ".join(sorted({each.key for each in changed}))
+    first, keys = changed[0], " or ".join(sorted({value.key for value in changed}))
     return Finding.of(
         CHANGED_SINCE_START,
-        one.source,
-        f"{one.workload} runs with an earlier value of {keys}: no container has started with the current value"
-        + ", which is empty" * (not any(each.content for each in changed)),
-        f"written at {one.written}; the container {one.reading.container} reads it as a {one.reading.how}",
-        remediation=f"Restore the value, or restart {one.workload} while you can watch it.",
+        first.source,
+        f"{first.workload} runs with an earlier value of {keys}: no container has started with the current value"
+        + ", which is empty" * (not any(value.content for value in changed)),
+        f"written at {first.written}; the container {first.reading.container} reads it as a {first.reading.how}",
+        remediation=f"Restore the value, or restart {first.workload} while you can watch it.",
     )

@@ -66,23 +66,23 @@ class Login:
 def logins(api: Api) -> list[Login]:
     """Return the logins of the running databases that have their password from a Secret."""
     objects = snapshots.take(api, "Pod", "Secret")
-    return [login for pod in running_pods(objects) for login in _of_pod(objects, pod)]
+    return [login for pod in running_pods(objects) for login in _list_pod_logins(objects, pod)]
 
 
 def logins_by(api: Api, namespace: str, secret: str) -> list[Login]:
     """Return the logins whose password comes from this Secret. No other Secret is read."""
-    place = f"/api/v1/namespaces/{namespace}"
-    pods = api.list(f"the pods of {namespace}", f"{place}/pods")
-    found = api.get(f"the Secret {namespace}/{secret}", f"{place}/secrets/{secret}", optional=True)
-    items = [*({**pod, "kind": "Pod"} for pod in pods), *([found] if found else ())]
+    path = f"/api/v1/namespaces/{namespace}"
+    pods = api.list(f"the pods of {namespace}", f"{path}/pods")
+    resource = api.get(f"the Secret {namespace}/{secret}", f"{path}/secrets/{secret}", optional=True)
+    items = [*({**pod, "kind": "Pod"} for pod in pods), *([resource] if resource else ())]
     objects = Objects(items, datetime.now(UTC), {}, namespace=namespace)
-    return [login for pod in running_pods(objects) for login in _of_pod(objects, pod)]
+    return [login for pod in running_pods(objects) for login in _list_pod_logins(objects, pod)]
 
 
-def _of_pod(objects: Objects, pod: JsonObject) -> Iterator[Login]:
+def _list_pod_logins(objects: Objects, pod: JsonObject) -> Iterator[Login]:
     images = {
-        each["name"]: re.split(r"[:@]", each["image"].rpartition("/")[2])[0]
-        for each in parts(pod, "spec", "containers")
+        container["name"]: re.split(r"[:@]", container["image"].rpartition("/")[2])[0]
+        for container in parts(pod, "spec", "containers")
     }
     for reading in readings(pod["spec"]):
         secret = objects.get(Ref(reading.kind, namespace_of(pod), reading.name))
@@ -101,29 +101,29 @@ def refused(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[
     """Try each login once. Raises CannotObserve if one fails for another reason than its password."""
     findings: list[Finding] = []
     for login in found:
-        if said := _refusal(login, inside(login)):
+        if rejection := _try_login(login, inside(login)):
             message = f"the database {login.namespace}/{login.pod} rejects its key {login.key}: no client could start"
-            findings.append(Finding.of(PASSWORD_REJECTED, login.secret, message, said))
+            findings.append(Finding.of(PASSWORD_REJECTED, login.secret, message, rejection))
     return findings
 
 
 def accepts(login: Login, password: bytes, place: Vantage) -> bool:
     """Return whether the database accepts a password now, also one that it has refused before. Raises CannotObserve."""
     with refusals.expected():
-        return not _refusal(replace(login, password=password), place)
+        return not _try_login(replace(login, password=password), place)
 
 
-def _refusal(login: Login, place: Vantage) -> str:
+def _try_login(login: Login, place: Vantage) -> str:
     """Return the database's error if it refuses the password; "" if it accepts it."""
     server = f"the database {login.namespace}/{login.pod}/{login.container}"
     with refusals.attempt(refusals.Credential(server, login.password.hex())) as attempt:
         if attempt.earlier:
             return refusals.NOT_SENT_AGAIN
-        done = place.run(("/bin/sh", "-c", login.script, "sh", login.address), stdin=login.password)
-        if said := _REFUSED.search(done.stderr + done.stdout):
-            attempt.refusal = refusals.Refusal(done.returncode)
-            return said[0]
-        if done.returncode:
-            raise CannotObserve(f"the login at {login}", place.name, done.stderr.strip()[:200])
+        process = place.run(("/bin/sh", "-c", login.script, "sh", login.address), stdin=login.password)
+        if rejection := _REFUSED.search(process.stderr + process.stdout):
+            attempt.refusal = refusals.Refusal(process.returncode)
+            return rejection[0]
+        if process.returncode:
+            raise CannotObserve(f"the login at {login}", place.name, process.stderr.strip()[:200])
         attempt.accepted = True
         return ""

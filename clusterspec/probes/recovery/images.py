@@ -63,7 +63,7 @@ _TYPES = (
     "application/vnd.docker.distribution.manifest.list.v2+json",
     "application/vnd.docker.distribution.manifest.v2+json",
 )
-_LISTED = 50
+_MAX_NODE_IMAGES = 50
 """The kubelet's default limit on the images listed in a node's status."""
 _DENIED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _BY_STATUS = {401: IMAGE_PULL_DENIED, 403: IMAGE_PULL_DENIED, 404: IMAGE_NOT_FOUND}
@@ -111,16 +111,16 @@ class Registries:
     def answer(self, pull: Pull) -> http.Response | NetworkFailure:
         """Return the answer about the manifest. Raises CannotObserve as `Vantage.dial`."""
         replies: list[http.Response | NetworkFailure] = []
-        for place in self.places:
+        for vantage in self.places:
             for login in (*pull.logins, ""):
-                replies.append(self._manifest(place, pull.image, login))
+                replies.append(self._manifest(vantage, pull.image, login))
                 if isinstance(last := replies[-1], http.Response) and last.status == HTTPStatus.OK:
                     return last
-            if answers := [each for each in replies if isinstance(each, http.Response)]:
+            if answers := [reply for reply in replies if isinstance(reply, http.Response)]:
                 return answers[0]
         return replies[0]
 
-    def _manifest(self, place: Vantage, image: Image, login: str) -> http.Response | NetworkFailure:
+    def _manifest(self, vantage: Vantage, image: Image, login: str) -> http.Response | NetworkFailure:
         def send(
             method: str, url: str, authorization: str = "", server: str = ""
         ) -> http.Response | NetworkFailure:
@@ -129,9 +129,9 @@ class Registries:
                 **({"Authorization": authorization} if authorization else {}),
             }
             if not login:  # nodes may trust CAs that this machine does not
-                return anonymous.request(place, method, url, headers=headers, server=server)
+                return anonymous.request(vantage, method, url, headers=headers, server=server)
             verify = self.roots(urlsplit(url).hostname or "")
-            return http.request(place, method, url, headers=headers, verify=verify, server=server)
+            return http.request(vantage, method, url, headers=headers, verify=verify, server=server)
 
         host = _HUB_API if image.registry == _HUB else image.registry
         url = f"https://{host}/v2/{image.repository}/manifests/{image.version}"
@@ -145,8 +145,8 @@ class Registries:
         basic = login and f"Basic {login}"
         if not challenge.get("realm", "").startswith("https://"):
             return send("HEAD", url, basic) if login else reply
-        asked = {"service": challenge.get("service", ""), "scope": f"repository:{image.repository}:pull"}
-        granted = send("GET", f"{challenge['realm']}?{urlencode(asked)}", basic)
+        query = {"service": challenge.get("service", ""), "scope": f"repository:{image.repository}:pull"}
+        granted = send("GET", f"{challenge['realm']}?{urlencode(query)}", basic)
         if isinstance(granted, NetworkFailure) or granted.status != HTTPStatus.OK:
             return granted
         token = parsed(granted.body) or {}
@@ -194,61 +194,72 @@ def unpullable(
     # A kind is listed only if a template needs it, but a role must serve any cluster.
     rights.need(*snapshots.rights_to_list("Node", "ServiceAccount", "Secret"))
     take = cache(partial(snapshots.take, api))
-    found: list[Finding] = []
+    findings: list[Finding] = []
     users: dict[Pull, list[tuple[Template, str]]] = {}
-    for one in templates:
-        for container in containers_of(one.spec):
-            written = str(container.get("image", ""))
-            if any(fnmatchcase(written, pattern) for pattern in preloaded):
-                found += _not_loaded(take("Node"), one, written, container.get("imagePullPolicy"))
+    for template in templates:
+        for container in containers_of(template.spec):
+            image_name = str(container.get("image", ""))
+            if any(fnmatchcase(image_name, pattern) for pattern in preloaded):
+                findings += _check_preloaded(
+                    take("Node"), template, image_name, container.get("imagePullPolicy")
+                )
             else:
-                image = Image.of(written)
-                pull = Pull(image, tuple(_logins(take, one, image.registry)))
-                users.setdefault(pull, []).append((one, written))
+                image = Image.of(image_name)
+                pull = Pull(image, tuple(_list_pull_credentials(take, template, image.registry)))
+                users.setdefault(pull, []).append((template, image_name))
     unclear: list[str] = []
     for pull, reply in judged(at_once(registries.answer, users, most=8)).items():
         rule = REGISTRY_UNREACHABLE if isinstance(reply, NetworkFailure) else _BY_STATUS.get(reply.status)
-        said = (
+        detail = (
             f"{pull.image.registry}: {reply if isinstance(reply, NetworkFailure) else f'HTTP {reply.status}'}"
         )
         if rule:
-            for one, written in users[pull]:
-                found.append(Finding.of(rule, one.workload, f"{written} cannot be pulled ({said})"))
+            for template, image_name in users[pull]:
+                findings.append(
+                    Finding.of(rule, template.workload, f"{image_name} cannot be pulled ({detail})")
+                )
         elif isinstance(reply, http.Response) and reply.status != HTTPStatus.OK:
-            unclear.append(said)
-    if unclear and not found:
+            unclear.append(detail)
+    if unclear and not findings:
         raise CannotObserve("the images", api.vantage.name, "; ".join(sorted(set(unclear))))
-    return in_order(distinct(found))
+    return in_order(distinct(findings))
 
 
-def _not_loaded(objects: Objects, one: Template, written: str, policy: object) -> Iterator[Finding]:
+def _check_preloaded(
+    objects: Objects, template: Template, image_name: str, policy: object
+) -> Iterator[Finding]:
     if policy == "Always":
-        message = f"{written} is in no registry, and its imagePullPolicy is Always"
+        message = f"{image_name} is in no registry, and its imagePullPolicy is Always"
         yield Finding.of(
-            IMAGE_NOT_FOUND, one.workload, message, remediation="Set imagePullPolicy to IfNotPresent."
+            IMAGE_NOT_FOUND, template.workload, message, remediation="Set imagePullPolicy to IfNotPresent."
         )
     lacking = [
         name_of(node)
         for node in objects.all("Node")
-        if not any(scheduler.objections(one.spec, node))
-        and len(images := parts(node, "status", "images")) < _LISTED
-        and Image.of(written) not in {Image.of(name) for each in images for name in each.get("names") or ()}
+        if not any(scheduler.objections(template.spec, node))
+        and len(images := parts(node, "status", "images")) < _MAX_NODE_IMAGES
+        and Image.of(image_name)
+        not in {Image.of(name) for entry in images for name in entry.get("names") or ()}
     ]
     if lacking:
-        message = f"{written} is in no registry, and not on {', '.join(lacking)}"
-        yield Finding.of(IMAGE_NOT_FOUND, one.workload, message, remediation="Load the image on these nodes.")
+        message = f"{image_name} is in no registry, and not on {', '.join(lacking)}"
+        yield Finding.of(
+            IMAGE_NOT_FOUND, template.workload, message, remediation="Load the image on these nodes."
+        )
 
 
-def _logins(take: Callable[[str], Objects], one: Template, registry: str) -> Iterator[str]:
+def _list_pull_credentials(
+    take: Callable[[str], Objects], template: Template, registry: str
+) -> Iterator[str]:
     account = take("ServiceAccount").get(
-        Ref("ServiceAccount", one.namespace, one.spec.get("serviceAccountName", "default"))
+        Ref("ServiceAccount", template.namespace, template.spec.get("serviceAccountName", "default"))
     )
-    for named in parts(one.spec, "imagePullSecrets") or parts(account, "imagePullSecrets"):
-        secret = take("Secret").get(Ref("Secret", one.namespace, named.get("name", "")))
+    for reference in parts(template.spec, "imagePullSecrets") or parts(account, "imagePullSecrets"):
+        secret = take("Secret").get(Ref("Secret", template.namespace, reference.get("name", "")))
         values = values_of(secret) if secret else {}
         auths = part(parsed(values.get(".dockerconfigjson", b"")) or {}, "auths")
         for server, login in (auths or parsed(values.get(".dockercfg", b"")) or {}).items():
             host = server.split("://")[-1].partition("/")[0].removeprefix("index.")
             if fnmatchcase(registry, host):
-                both = f"{login.get('username')}:{login.get('password')}"
-                yield login.get("auth") or b64encode(both.encode()).decode()
+                credentials = f"{login.get('username')}:{login.get('password')}"
+                yield login.get("auth") or b64encode(credentials.encode()).decode()

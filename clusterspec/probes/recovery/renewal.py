@@ -105,23 +105,23 @@ class Surroundings:
 
 def obstacles(objects: Objects, around: Surroundings) -> list[Finding]:
     """Return what would stop a renewal. Raises CannotObserve."""
-    found: list[Finding] = []
+    findings: list[Finding] = []
     users: dict[str, tuple[JsonObject, list[JsonObject]]] = {}
     for certificate in objects.all("Certificate"):
-        named = part(certificate, "spec", "issuerRef")
-        kind = named.get("kind") or "Issuer"
-        if named.get("group", "") not in _OWN or kind not in {"Issuer", "ClusterIssuer"}:
+        issuer_ref = part(certificate, "spec", "issuerRef")
+        kind = issuer_ref.get("kind") or "Issuer"
+        if issuer_ref.get("group", "") not in _OWN or kind not in {"Issuer", "ClusterIssuer"}:
             continue
         if issuer := objects.get(
-            Ref(kind, namespace_of(certificate) if kind == "Issuer" else "", named["name"])
+            Ref(kind, namespace_of(certificate) if kind == "Issuer" else "", issuer_ref["name"])
         ):
             users.setdefault(ref_of(issuer), (issuer, []))[1].append(certificate)
         else:
-            message = f"its {kind} {named['name']} does not exist"
-            found.append(Finding.of(ISSUER_MISSING, ref_of(certificate), message))
+            message = f"its {kind} {issuer_ref['name']} does not exist"
+            findings.append(Finding.of(ISSUER_MISSING, ref_of(certificate), message))
     for issuer, certificates in users.values():
-        found += _Issuer(objects, around, issuer).obstacles(certificates)
-    return in_order(distinct(found))
+        findings += _Issuer(objects, around, issuer).obstacles(certificates)
+    return in_order(distinct(findings))
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,12 +132,14 @@ class _Issuer:
 
     def obstacles(self, certificates: list[JsonObject]) -> Iterator[Finding]:
         spec = part(self.item, "spec")
-        if missing := [each for each in _references(spec) if self._value(each) is None]:
-            for each in missing:
-                what = f"Secret {self._namespace}/{each['name']}" + (f", key {each['key']}" * ("key" in each))
+        if missing := [reference for reference in _find_secret_refs(spec) if self._value(reference) is None]:
+            for reference in missing:
+                what = f"Secret {self._namespace}/{reference['name']}" + (
+                    f", key {reference['key']}" * ("key" in reference)
+                )
                 yield self._finding(SECRET_MISSING, f"the next renewal needs the {what}")
         elif settings := part(spec, "acme"):
-            yield from self._of_acme(settings, certificates)
+            yield from self._check_acme(settings, certificates)
 
     @property
     def _namespace(self) -> str:
@@ -153,7 +155,7 @@ class _Issuer:
     def _finding(self, rule: Rule, message: str) -> Finding:
         return Finding.of(rule, ref_of(self.item), message)
 
-    def _of_acme(self, settings: JsonObject, certificates: list[JsonObject]) -> Iterator[Finding]:
+    def _check_acme(self, settings: JsonObject, certificates: list[JsonObject]) -> Iterator[Finding]:
         verify: bool | Path = not settings.get("skipTLSVerify")
         if bundle := settings.get("caBundle"):
             verify = self.around.folder / "acme-roots.pem"
@@ -166,120 +168,127 @@ class _Issuer:
         for certificate in certificates:
             spec = part(certificate, "spec")
             for name in dict.fromkeys(filter(None, (*(spec.get("dnsNames") or ()), spec.get("commonName")))):
-                solver = _solver(parts(settings, "solvers"), certificate, name)
+                solver = _select_solver(parts(settings, "solvers"), certificate, name)
                 if solver is None:
                     message = f"no solver of {ref_of(self.item)} matches {name}"
                     yield Finding.of(NO_SOLVER, ref_of(certificate), message)
                     continue
-                if "dns01" in solver and all(solver is not each for each, _ in used):
+                if "dns01" in solver and all(solver is not used_solver for used_solver, _ in used):
                     used.append((solver, name.removeprefix("*.")))
-                yield from self._of_name(certificate, name, solver, account.identities)
+                yield from self._check_dns_name(certificate, name, solver, account.identities)
         for solver, name in used:
-            if refusal := self._refusal(part(solver, "dns01"), name):
+            if refusal := self._try_solver(part(solver, "dns01"), name):
                 yield self._finding(SOLVER_REFUSED, f"no challenge for {name} can be written: {refusal}")
 
-    def _ask(self, name: str, rdtype: str) -> names.Answer:
+    def _resolve(self, name: str, rdtype: str) -> names.Answer:
         answer = self.around.ask(name, rdtype)
         if isinstance(answer, NetworkFailure):
             raise CannotObserve(f"{rdtype} of {name}", self.around.outside.name, str(answer))
         return answer
 
-    def _of_name(
+    def _check_dns_name(
         self, certificate: JsonObject, name: str, solver: JsonObject, identities: tuple[str, ...]
     ) -> Iterator[Finding]:
         plain = name.removeprefix("*.")
-        for domain in _upwards(plain):
-            if records := self._ask(domain, "CAA").data("CAA"):
+        for domain in _list_parent_domains(plain):
+            if records := self._resolve(domain, "CAA").data("CAA"):
                 host = urlsplit(str(self.item["spec"]["acme"]["server"])).hostname or ""
-                if not acme.is_permitted(records, identities or _upwards(host), wildcard=name != plain):
+                if not acme.is_permitted(
+                    records, identities or _list_parent_domains(host), wildcard=name != plain
+                ):
                     message = f"the record does not permit {host} to issue for the names below it"
                     evidence = (*records, f"the issuer: {ref_of(self.item)}")
                     yield Finding.of(CAA_FORBIDS, Ref("DNS", "", f"record {domain} CAA"), message, *evidence)
                 break
         challenge = f"_acme-challenge.{plain}"
         if "dns01" in solver and part(solver, "dns01").get("cnameStrategy") != "Follow":
-            alias = self._ask(challenge, "CNAME").data("CNAME")
+            alias = self._resolve(challenge, "CNAME").data("CNAME")
             # The challenge's own record will hide a wildcard.
-            if alias and alias != self._ask(f"_clusterspec-absent.{plain}", "CNAME").data("CNAME"):
+            if alias and alias != self._resolve(f"_clusterspec-absent.{plain}", "CNAME").data("CNAME"):
                 message = (
-                    f"the record redirects the challenge of {ref_of(certificate)} to {alias[0]}, where no solver writes"
+                    f"the record redirects the challenge of {ref_of(certificate)} to {alias[0]}, where no "
+                    "solver writes"
                 )
                 yield Finding.of(CHALLENGE_DIVERTED, Ref("DNS", "", f"record {challenge} CNAME"), message)
 
-    def _refusal(self, solver: JsonObject, name: str) -> str:
+    def _try_solver(self, solver: JsonObject, name: str) -> str:
         """Try the credential of a solver for PowerDNS' API or for RFC 2136; others are not tried."""
         config = part(solver, "webhook", "config")
         by_update, by_api = part(solver, "rfc2136"), "host" in config and "apiKeySecretRef" in config
         if not (by_update or by_api):
             return ""
-        apexes = (each for each in _upwards(name) if self._ask(each, "SOA").data("SOA"))
-        zone = next((each for each in apexes if not self._ask(each, "CNAME").data("CNAME")), name)
-        return self._by_update(by_update, zone) if by_update else self._by_api(config, zone)
+        apexes = (domain for domain in _list_parent_domains(name) if self._resolve(domain, "SOA").data("SOA"))
+        zone = next((domain for domain in apexes if not self._resolve(domain, "CNAME").data("CNAME")), name)
+        return self._try_rfc2136(by_update, zone) if by_update else self._try_powerdns_api(config, zone)
 
-    def _place(self, host: str) -> Vantage:
+    def _pin_vantage(self, host: str) -> Vantage:
         """Return a node vantage pinned to the host's ClusterIP, because nodes cannot resolve Service names."""
         name, _, rest = host.partition(".")
         service = self.objects.get(Ref("Service", rest.partition(".")[0] or self.around.namespace, name))
         address = part(service, "spec").get("clusterIP", "None")
         return Pinned(self.around.inside, host if address == "None" else address)
 
-    def _by_update(self, solver: JsonObject, zone: str) -> str:
+    def _try_rfc2136(self, solver: JsonObject, zone: str) -> str:
         server = urlsplit(f"//{solver['nameserver']}")
         # As in `unsigned_update`, the prerequisite fails: a server that accepts the key answers NXDOMAIN.
         update = dns.update.UpdateMessage(zone)
         update.present(f"{secrets.token_hex(8)}-absent")
-        if named := solver.get("tsigKeyName"):
-            written = str(solver.get("tsigAlgorithm") or "HMACMD5").upper()
-            algorithm = _TSIG.get(written, f"hmac-{written.removeprefix('HMAC').lower()}")
+        if key_name := solver.get("tsigKeyName"):
+            configured = str(solver.get("tsigAlgorithm") or "HMACMD5").upper()
+            algorithm = _TSIG.get(configured, f"hmac-{configured.removeprefix('HMAC').lower()}")
             try:
                 value = (self._value(solver["tsigSecretSecretRef"]) or b"").decode()
-                update.use_tsig(dns.tsig.Key(named, value, algorithm))
+                update.use_tsig(dns.tsig.Key(key_name, value, algorithm))
             except (ValueError, dns.exception.DNSException):
-                return f"the TSIG key {named} is not in base64"
+                return f"the TSIG key {key_name} is not in base64"
         host = server.hostname or ""
-        answer = names.exchange(self._place(host), host, update, tcp=True, timeout=10, port=server.port or 53)
+        answer = names.exchange(
+            self._pin_vantage(host), host, update, tcp=True, timeout=10, port=server.port or 53
+        )
         if isinstance(answer, Malformed) and "TSIG" in str(answer):  # a server does not sign its refusal
-            return f"{solver['nameserver']} does not accept the TSIG key {named} ({answer})"
+            return f"{solver['nameserver']} does not accept the TSIG key {key_name} ({answer})"
         accepted = isinstance(answer, names.Answer) and answer.rcode == "NXDOMAIN"
         return "" if accepted else f"{solver['nameserver']} answers an update of {zone}: {answer}"
 
-    def _by_api(self, config: JsonObject, zone: str) -> str:
+    def _try_powerdns_api(self, config: JsonObject, zone: str) -> str:
         url = f"{config['host'].rstrip('/')}/api/v1/servers/{config.get('serverID') or 'localhost'}/zones"
         if urlsplit(url).scheme not in {"http", "https"}:
             return f"the host {config['host']} has no scheme"
         key = (self._value(config["apiKeySecretRef"]) or b"").decode(errors="replace")
         if not key.isprintable():
             return "the API key contains a line break or another control character"
-        place = self._place(urlsplit(url).hostname or "")
+        vantage = self._pin_vantage(urlsplit(url).hostname or "")
         reply = http.get(
-            place, f"{url}?zone={zone}.", headers={config.get("apiKeyHeaderName", "X-API-Key"): key}
+            vantage, f"{url}?zone={zone}.", headers={config.get("apiKeyHeaderName", "X-API-Key"): key}
         )
         if isinstance(reply, NetworkFailure) or reply.status != HTTPStatus.OK:
             return f"{config['host']}: {reply}"
         return "" if json.dumps(f"{zone}.") in reply.text else f"{config['host']} has no zone {zone}"
 
 
-def _references(value: object, key: str = "") -> Iterator[JsonObject]:
+def _find_secret_refs(value: object, key: str = "") -> Iterator[JsonObject]:
     """Yield the references to Secrets at any depth of an issuer's specification."""
     if isinstance(value, list):
-        yield from (one for each in cast("list[Any]", value) for one in _references(each))
+        yield from (reference for child in cast("list[Any]", value) for reference in _find_secret_refs(child))
     elif isinstance(value, dict):
         table = cast("JsonObject", value)
         if key == "ca":
-            yield from ({"name": table["secretName"], "key": each} for each in ("tls.crt", "tls.key"))
+            yield from ({"name": table["secretName"], "key": child} for child in ("tls.crt", "tls.key"))
         elif key.lower().endswith("secretref") and table.get("name") and "namespace" not in table:
-            yield {name: each for name, each in table.items() if each}
+            yield {name: child for name, child in table.items() if child}
         else:
-            yield from (one for name, each in table.items() for one in _references(each, name))
+            yield from (
+                reference for name, child in table.items() for reference in _find_secret_refs(child, name)
+            )
 
 
-def _upwards(name: str) -> tuple[str, ...]:
+def _list_parent_domains(name: str) -> tuple[str, ...]:
     """A name and its parents, without the top-level domain."""
     labels = name.split(".")
     return tuple(".".join(labels[start:]) for start in range(len(labels) - 1))
 
 
-def _solver(solvers: list[JsonObject], certificate: JsonObject, name: str) -> JsonObject | None:
+def _select_solver(solvers: list[JsonObject], certificate: JsonObject, name: str) -> JsonObject | None:
     """The solver that cert-manager chooses: the one whose selector matches most exactly."""
     ranked: list[tuple[tuple[int, int, int], JsonObject]] = []
     for solver in solvers:
@@ -293,4 +302,4 @@ def _solver(solvers: list[JsonObject], certificate: JsonObject, name: str) -> Js
         fits = labels.items() <= labels_of(certificate).items() and (not exact or name in exact)
         if fits and (within or not zones) and ("dns01" in solver or not name.startswith("*.")):
             ranked.append(((bool(exact), max(within, default=0), len(labels)), solver))
-    return max(ranked, key=lambda each: each[0])[1] if ranked else None
+    return max(ranked, key=lambda candidate: candidate[0])[1] if ranked else None

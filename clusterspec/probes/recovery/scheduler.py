@@ -24,7 +24,7 @@ _CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}
 INSUFFICIENT = "insufficient "
 TAINT = "untolerated taint "
 CORDONED = f"{TAINT}{_CORDON['key']}"
-_OF_LOST_NODES = frozenset(
+_NOT_READY_TAINTS = frozenset(
     {"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable", "node.cilium.io/agent-not-ready"}
 )
 """The taints that a node has while it is not Ready."""
@@ -46,7 +46,7 @@ class Pod:
     @classmethod
     def of(cls, namespace: str, pod: JsonObject, claims: Sequence[str]) -> Pod:
         """Build the scheduler's view of a pod or pod template."""
-        return cls(namespace, labels_of(pod), part(pod, "spec"), claims, _requests(pod))
+        return cls(namespace, labels_of(pod), part(pod, "spec"), claims, _sum_requests(pod))
 
 
 class Cluster:
@@ -55,7 +55,7 @@ class Cluster:
     def __init__(self, objects: Objects, returning: Collection[str] = ()) -> None:
         self.objects = objects
         self.nodes = {
-            name_of(node): _returned(node) if name_of(node) in returning else node
+            name_of(node): _remove_not_ready_taints(node) if name_of(node) in returning else node
             for node in objects.all("Node")
         }
         self.room = {
@@ -123,9 +123,11 @@ class Cluster:
         node = self.nodes[name]
         yield from objections(pod.spec, node)
         for claim in pod.claims:
-            yield from self._of_volume(pod.namespace, claim, node)
-        ports = _ports(pod.spec)
-        if ports and (taken := ports & {port for other in self.pods[name] for port in _ports(other.spec)}):
+            yield from self._check_volume(pod.namespace, claim, node)
+        ports = _list_host_ports(pod.spec)
+        if ports and (
+            taken := ports & {port for other in self.pods[name] for port in _list_host_ports(other.spec)}
+        ):
             yield f"the host port {min(taken)} is taken"
         for term, domains in avoided:
             # With matchLabelKeys, a pod avoids only pods of its own revision.
@@ -141,16 +143,18 @@ class Cluster:
                 if amount > max(self._free(name, resource), 0) + _ROUNDING:
                     yield f"{INSUFFICIENT}{resource}"
 
-    def _of_volume(self, namespace: str, claim: str, node: JsonObject) -> Iterator[str]:
+    def _check_volume(self, namespace: str, claim: str, node: JsonObject) -> Iterator[str]:
         bound = part(self.objects.get(Ref("PersistentVolumeClaim", namespace, claim)), "spec").get(
             "volumeName"
         )
         volume = part(self.objects.get(Ref("PersistentVolume", "", bound)), "spec") if bound else {}
-        if not _is_among(node, part(volume, "nodeAffinity", "required")):
+        if not _matches_node_selector(node, part(volume, "nodeAffinity", "required")):
             yield f"the volume of PVC {claim} is on another node"
         if driver := part(volume, "csi").get("driver"):
             registered = parts(self.objects.get(Ref("CSINode", "", name_of(node))), "spec", "drivers")
-            if self.objects.all("CSINode") and driver not in {each["name"] for each in registered}:
+            if self.objects.all("CSINode") and driver not in {
+                csi_driver["name"] for csi_driver in registered
+            }:
                 yield f"the CSI driver {driver} is not registered"
 
     def _domain(self, node: str, term: JsonObject) -> str | None:
@@ -162,13 +166,14 @@ class Cluster:
         return {
             self._domain(node, term)
             for node, pods in self.pods.items()
-            for one in pods
-            if (anywhere or one.namespace in namespaces) and selects(term.get("labelSelector"), one.labels)
+            for other in pods
+            if (anywhere or other.namespace in namespaces)
+            and selects(term.get("labelSelector"), other.labels)
         }
 
 
-def _returned(node: JsonObject) -> JsonObject:
-    taints = [taint for taint in parts(node, "spec", "taints") if taint["key"] not in _OF_LOST_NODES]
+def _remove_not_ready_taints(node: JsonObject) -> JsonObject:
+    taints = [taint for taint in parts(node, "spec", "taints") if taint["key"] not in _NOT_READY_TAINTS]
     return {**node, "spec": {**part(node, "spec"), "taints": taints}}
 
 
@@ -206,7 +211,7 @@ def objections(spec: JsonObject, node: JsonObject) -> Iterator[str]:
     for key, value in part(spec, "nodeSelector").items():
         if labels_of(node).get(key) != value:
             yield f"no label {key}={value}"
-    if not _is_among(node, part(spec, "affinity", "nodeAffinity", _REQUIRED)):
+    if not _matches_node_selector(node, part(spec, "affinity", "nodeAffinity", _REQUIRED)):
         yield "its node affinity does not match"
     for spread in parts(spec, "topologySpreadConstraints"):
         if spread["whenUnsatisfiable"] == "DoNotSchedule" and spread["topologyKey"] not in labels_of(node):
@@ -216,7 +221,7 @@ def objections(spec: JsonObject, node: JsonObject) -> Iterator[str]:
     effects = {"NoExecute"} if spec.get("nodeName") else {"NoExecute", "NoSchedule"}
     for taint in taints:
         if taint["effect"] in effects and not any(
-            _tolerates(one, taint) for one in parts(spec, "tolerations")
+            _tolerates(toleration, taint) for toleration in parts(spec, "tolerations")
         ):
             yield f"{TAINT}{taint['key']}"
 
@@ -229,28 +234,30 @@ def _tolerates(toleration: JsonObject, taint: JsonObject) -> bool:
     )
 
 
-def _is_among(node: JsonObject, selector: JsonObject) -> bool:
+def _matches_node_selector(node: JsonObject, selector: JsonObject) -> bool:
     fields = {"metadata.name": name_of(node)}
     return not selector or any(
-        all(meets(each, labels_of(node)) for each in parts(term, "matchExpressions"))
-        and all(meets(each, fields) for each in parts(term, "matchFields"))
+        all(meets(requirement, labels_of(node)) for requirement in parts(term, "matchExpressions"))
+        and all(meets(requirement, fields) for requirement in parts(term, "matchFields"))
         for term in parts(selector, "nodeSelectorTerms")
     )
 
 
-def _ports(spec: JsonObject) -> set[str]:
+def _list_host_ports(spec: JsonObject) -> set[str]:
     key = "containerPort" if spec.get("hostNetwork") else "hostPort"
-    ports = (port for each in parts(spec, "containers") for port in parts(each, "ports") if port.get(key))
+    ports = (
+        port for container in parts(spec, "containers") for port in parts(container, "ports") if port.get(key)
+    )
     return {f"{port[key]}/{port.get('protocol', 'TCP')}" for port in ports}
 
 
-def _requests(pod: JsonObject) -> dict[str, float]:
+def _sum_requests(pod: JsonObject) -> dict[str, float]:
     """The sum of the containers and sidecars, or the largest init container; and the overhead."""
     spec = part(pod, "spec")
     total, largest = defaultdict[str, float](float, pods=1.0), defaultdict[str, float](float)
     for group in ("containers", "initContainers"):
         for container in parts(spec, group):
-            for resource, amount in _of_container(pod, container).items():
+            for resource, amount in _get_container_requests(pod, container).items():
                 if group == "containers" or container.get("restartPolicy") == "Always":
                     total[resource] += amount
                 else:
@@ -262,7 +269,7 @@ def _requests(pod: JsonObject) -> dict[str, float]:
     }
 
 
-def _of_container(pod: JsonObject, container: JsonObject) -> dict[str, float]:
+def _get_container_requests(pod: JsonObject, container: JsonObject) -> dict[str, float]:
     """Return a container's requests. A resize counts the larger of spec and status; if infeasible, status."""
     # A limit is the default request.
     counted = [{**part(container, "resources", "limits"), **part(container, "resources", "requests")}]

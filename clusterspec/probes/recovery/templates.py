@@ -43,7 +43,7 @@ class Template:
 
     def owns(self, pod: JsonObject) -> bool:
         """Whether a pod is one of the workload's; those of a CronJob are not recognised."""
-        owners = {each.get("kind") for each in parts(pod, "metadata", "ownerReferences")}
+        owners = {owner.get("kind") for owner in parts(pod, "metadata", "ownerReferences")}
         return (
             namespace_of(pod) == self.namespace
             and {"Deployment": "ReplicaSet"}.get(self.kind, self.kind) in owners
@@ -53,9 +53,11 @@ class Template:
     def claims(self, replica: int) -> list[str]:
         """Return the names of the PersistentVolumeClaims of one replica."""
         first = part(self.item, "spec", "ordinals").get("start", 0)
-        own = parts(self.item, "spec", "volumeClaimTemplates")
-        named = [f"{name_of(each)}-{name_of(self.item)}-{first + replica}" for each in own]
-        return [*claims_of(self.spec), *named]
+        claim_templates = parts(self.item, "spec", "volumeClaimTemplates")
+        claim_names = [
+            f"{name_of(template)}-{name_of(self.item)}-{first + replica}" for template in claim_templates
+        ]
+        return [*claims_of(self.spec), *claim_names]
 
     def __str__(self) -> str:
         return str(self.workload)
@@ -82,16 +84,16 @@ class Reading:
 
 def templates(objects: Objects) -> tuple[Template, ...]:
     """Return the templates of all workloads that will start a pod again: not those at 0 replicas, or suspended."""
-    found: list[Template] = []
+    pod_templates: list[Template] = []
     for kind in WORKLOADS:
         for item in objects.all(kind):
             spec = part(item, "spec")
             if spec.get("replicas") != 0 and not spec.get("suspend"):
                 pod = part(part(spec, "jobTemplate", "spec") or spec, "template")
-                found.append(
+                pod_templates.append(
                     Template(ref_of(item), spec.get("replicas", int(kind != "DaemonSet")), item, pod)
                 )
-    return tuple(found)
+    return tuple(pod_templates)
 
 
 def containers_of(spec: JsonObject) -> list[JsonObject]:
@@ -112,11 +114,13 @@ def readings(spec: JsonObject, *, whole_volumes: bool = False) -> Iterator[Readi
     """
     volumes = {volume.get("name"): volume for volume in tables(spec.get("volumes"))}
     for container in containers_of(spec):
-        yield from _variables(container)
+        yield from _list_env_readings(container)
         for mount in tables(container.get("volumeMounts")):
-            yield from _files(container.get("name", ""), mount, volumes.get(mount.get("name"), {}))
+            yield from _list_mount_readings(
+                container.get("name", ""), mount, volumes.get(mount.get("name"), {})
+            )
     for volume in tables(spec.get("volumes")) if whole_volumes else ():
-        yield from _files("", {}, volume)
+        yield from _list_mount_readings("", {}, volume)
 
 
 def secrets_of(spec: JsonObject, *, optional: bool) -> set[str]:
@@ -128,7 +132,7 @@ def secrets_of(spec: JsonObject, *, optional: bool) -> set[str]:
     }
 
 
-def _variables(container: JsonObject) -> Iterator[Reading]:
+def _list_env_readings(container: JsonObject) -> Iterator[Reading]:
     name = container.get("name", "")
     for word, kind in _SOURCES.items():
         for variable in tables(container.get("env")):
@@ -141,7 +145,7 @@ def _variables(container: JsonObject) -> Iterator[Reading]:
                 yield Reading(name, *what, "variable", variables.get("prefix", ""))
 
 
-def _files(container: str, mount: JsonObject, volume: JsonObject) -> Iterator[Reading]:
+def _list_mount_readings(container: str, mount: JsonObject, volume: JsonObject) -> Iterator[Reading]:
     place = (mount.get("mountPath", ""), volume.get("name", ""))
     sub_path = mount.get("subPath")
     for holder in (volume, *tables(table(volume, "projected").get("sources"))):

@@ -71,12 +71,12 @@ def sample(active: Reader) -> Sealed:
             raise active.unseen(_SNAPSHOT, f"HTTP {reply.status_code}")
         try:
             with tarfile.open(fileobj=reply.raw, mode="r|gz") as archive:  # pyright: ignore[reportArgumentType, reportCallIssue]
-                sums = (each for each in archive if each.name.startswith("SHA256SUMS"))
-                files = {each.name: file.read() for each in sums if (file := archive.extractfile(each))}
+                sums = (member for member in archive if member.name.startswith("SHA256SUMS"))
+                files = {member.name: file.read() for member in sums if (file := archive.extractfile(member))}
         except (tarfile.TarError, OSError, urllib3.exceptions.HTTPError) as error:
             raise active.unseen(_SNAPSHOT, str(error)) from None
     plain, blob = files.get("SHA256SUMS", b""), files.get("SHA256SUMS.sealed", b"")
-    if not plain or not any(_encryptions(blob, len(plain))):
+    if not plain or not any(_find_ciphertexts(blob, len(plain))):
         raise active.unseen(_SNAPSHOT, "it has no sealed checksums in a known form")
     return Sealed(kind, int(status["t"]) if kind == "shamir" else 1, plain, blob)
 
@@ -84,23 +84,28 @@ def sample(active: Reader) -> Sealed:
 def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) -> list[Finding]:
     """Return why a Secret would not unseal Vault. values: None if it is missing."""
     keys = {
-        name: _decoded(value) for name, value in (values or {}).items() if re.search(r"unseal[^.]*$", name)
+        name: _decode_key(value) for name, value in (values or {}).items() if re.search(r"unseal[^.]*$", name)
     }
     if len(keys) < sealed.threshold:
         held = "does not exist" if values is None else f"has {len(keys)} unseal keys"
-        return [Finding.of(UNSEAL_KEY_MISSING, secret, f"the Secret {held}, and Vault needs {sealed.threshold}")]
-    chosen = itertools.islice(itertools.combinations(keys, sealed.threshold), _COMBINATIONS)
-    opening = {
-        name for names in chosen if _opens(sealed, _combined([keys[one] for one in names])) for name in names
+        return [
+            Finding.of(UNSEAL_KEY_MISSING, secret, f"the Secret {held}, and Vault needs {sealed.threshold}")
+        ]
+    combinations = itertools.islice(itertools.combinations(keys, sealed.threshold), _COMBINATIONS)
+    working = {
+        name
+        for names in combinations
+        if _can_decrypt(sealed, _combine_shares([keys[key_name] for key_name in names]))
+        for name in names
     }
     # An unsealer sends the shares in order, so a single wrong one may stop it.
-    wrong = sorted(keys.keys() - opening) if sealed.kind == "shamir" or not opening else []
+    wrong = sorted(keys.keys() - working) if sealed.kind == "shamir" or not working else []
     message = f"{', '.join(wrong)} would not unseal Vault: a restarted server stays sealed"
     evidence = f"the {sealed.kind} seal of the running Vault has encrypted a snapshot with another key"
     return [Finding.of(UNSEAL_KEY_WRONG, secret, message, evidence)] if wrong else []
 
 
-def _decoded(value: bytes) -> bytes:
+def _decode_key(value: bytes) -> bytes:
     """Decode a raw, hexadecimal or base64 key."""
     if len(value) != _KEY:
         with suppress(ValueError):
@@ -110,8 +115,8 @@ def _decoded(value: bytes) -> bytes:
     return value
 
 
-def _opens(sealed: Sealed, key: bytes) -> bool:
-    for nonce, ciphertext in _encryptions(sealed.blob, len(sealed.plain)) if len(key) == _KEY else ():
+def _can_decrypt(sealed: Sealed, key: bytes) -> bool:
+    for nonce, ciphertext in _find_ciphertexts(sealed.blob, len(sealed.plain)) if len(key) == _KEY else ():
         with suppress(InvalidTag):
             # Vault writes the checksums twice from a map, so their order can differ.
             lines = AESGCM(key).decrypt(nonce, ciphertext, None).splitlines()
@@ -119,41 +124,49 @@ def _opens(sealed: Sealed, key: bytes) -> bool:
     return False
 
 
-def _encryptions(blob: bytes, length: int) -> Iterator[tuple[bytes, bytes]]:
+def _find_ciphertexts(blob: bytes, length: int) -> Iterator[tuple[bytes, bytes]]:
     """Yield nonce and ciphertext from a BlobInfo of go-kms-wrapping, which newer releases nest in other messages.
 
     Its field 1 is the ciphertext. The nonce precedes that in the same field, or is field 2.
     """
-    yield from ((each[:_NONCE], each[_NONCE:]) for each in _fields(blob, 1, _NONCE + length + _TAG))
-    yield from itertools.product(_fields(blob, 2, _NONCE), _fields(blob, 1, length + _TAG))
+    yield from (
+        (payload[:_NONCE], payload[_NONCE:])
+        for payload in _find_protobuf_fields(blob, 1, _NONCE + length + _TAG)
+    )
+    yield from itertools.product(
+        _find_protobuf_fields(blob, 2, _NONCE), _find_protobuf_fields(blob, 1, length + _TAG)
+    )
 
 
-def _fields(blob: bytes, number: int, length: int) -> list[bytes]:
+def _find_protobuf_fields(blob: bytes, number: int, length: int) -> list[bytes]:
     """The candidates for a field of Protocol Buffers with fewer than 2**14 bytes."""
     head = bytes([number << 3 | 2, *([length] if length <= _LOW else [length & _LOW | 0x80, length >> 7])])
-    return [blob[each.end() : each.end() + length] for each in re.finditer(re.escape(head), blob)]
+    return [blob[match.end() : match.end() + length] for match in re.finditer(re.escape(head), blob)]
 
 
-def _combined(shares: Sequence[bytes]) -> bytes:
+def _combine_shares(shares: Sequence[bytes]) -> bytes:
     """Shamir's secret from shares whose last byte is their x, in GF(2**8). A single share is the secret."""
     if len(shares) == 1:
         return shares[0][:_KEY]
-    if {len(each) for each in shares} != {_KEY + 1} or len(xs := {each[-1] for each in shares}) < len(shares):
+    if {len(share) for share in shares} != {_KEY + 1} or len(xs := {share[-1] for share in shares}) < len(
+        shares
+    ):
         return b""
     weights = [
-        reduce(_times, (_times(x, _inverse(x ^ each[-1])) for x in xs - {each[-1]})) for each in shares
+        reduce(_gf_multiply, (_gf_multiply(x, _gf_invert(x ^ share[-1])) for x in xs - {share[-1]}))
+        for share in shares
     ]
-    columns = zip(*(each[:_KEY] for each in shares), strict=True)
-    return bytes(reduce(int.__xor__, map(_times, column, weights)) for column in columns)
+    columns = zip(*(share[:_KEY] for share in shares), strict=True)
+    return bytes(reduce(int.__xor__, map(_gf_multiply, column, weights)) for column in columns)
 
 
-def _times(one: int, other: int) -> int:
+def _gf_multiply(left: int, right: int) -> int:
     product = 0
     for bit in range(8):
-        product ^= one * (other >> bit & 1)
-        one = (one << 1) ^ (0x11B * (one >> 7))
+        product ^= left * (right >> bit & 1)
+        left = (left << 1) ^ (0x11B * (left >> 7))
     return product
 
 
-def _inverse(number: int) -> int:
-    return next(each for each in range(256) if _times(number, each) == 1)
+def _gf_invert(number: int) -> int:
+    return next(candidate for candidate in range(256) if _gf_multiply(number, candidate) == 1)

@@ -97,10 +97,10 @@ class ExternalSecret:
 
     def __str__(self) -> str:
         state = "synced" if self.ready else f"not synced ({self.reason})"
-        often = "never refreshed" if self.refresh is None else f"every {self.refresh}"
+        frequency = "never refreshed" if self.refresh is None else f"every {self.refresh}"
         last = f" at {self.synced:%Y-%m-%d %H:%M:%S}" if self.synced else ""
         origin = ", ".join((*filter(None, [self.store]), *self.generators)) or "nowhere"
-        return f"{self.namespace}/{self.name} from {origin}: {state}{last}, {often}"
+        return f"{self.namespace}/{self.name} from {origin}: {state}{last}, {frequency}"
 
 
 def version(api: Api) -> str:
@@ -111,8 +111,8 @@ def version(api: Api) -> str:
 
     """
     what = "the API of External Secrets"
-    found = api.get(what, f"/apis/{GROUP}", optional=True)
-    preferred = part(found or {}, "preferredVersion").get("groupVersion")
+    group = api.get(what, f"/apis/{GROUP}", optional=True)
+    preferred = part(group or {}, "preferredVersion").get("groupVersion")
     if not preferred:
         raise CannotObserve(what, api.vantage.name, f"the cluster does not serve the group {GROUP}")
     return str(preferred)
@@ -121,12 +121,12 @@ def version(api: Api) -> str:
 def stores(api: Api) -> tuple[Store, ...]:
     """Return all stores, ClusterSecretStores first, sorted."""
     base = f"/apis/{version(api)}"
-    found = [
-        _store(kind, item)
+    all_stores = [
+        _parse_store(kind, item)
         for kind, plural in (("ClusterSecretStore", "clustersecretstores"), ("SecretStore", "secretstores"))
         for item in api.list(f"the {plural}", f"{base}/{plural}")
     ]
-    return tuple(sorted(found, key=lambda one: (one.kind, one.namespace, one.name)))
+    return tuple(sorted(all_stores, key=lambda store: (store.kind, store.namespace, store.name)))
 
 
 def external_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[ExternalSecret, ...]:
@@ -134,23 +134,23 @@ def external_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple
     base = f"/apis/{version(api)}"
     path = f"{base}/namespaces/{namespace}/externalsecrets" if namespace else f"{base}/externalsecrets"
     what = f"the ExternalSecrets of {namespace or 'all namespaces'}"
-    found = map(_external_secret, api.list(what, path, labelSelector=selector))
-    return tuple(sorted(found, key=lambda one: (one.namespace, one.name)))
+    resources = map(_parse_external_secret, api.list(what, path, labelSelector=selector))
+    return tuple(sorted(resources, key=lambda resource: (resource.namespace, resource.name)))
 
 
-def _ready(item: JsonObject) -> tuple[bool, str]:
+def _parse_ready(item: JsonObject) -> tuple[bool, str]:
     """Return whether the condition Ready is True, with its reason and message."""
-    for one in parts(item, "status", "conditions"):
-        if one.get("type") == "Ready":
-            why = ": ".join(filter(None, [one.get("reason"), one.get("message")]))
-            return one.get("status") == "True", why
+    for condition in parts(item, "status", "conditions"):
+        if condition.get("type") == "Ready":
+            detail = ": ".join(filter(None, [condition.get("reason"), condition.get("message")]))
+            return condition.get("status") == "True", detail
     return False, "no Ready condition"
 
 
-def _store(kind: str, item: JsonObject) -> Store:
+def _parse_store(kind: str, item: JsonObject) -> Store:
     metadata, provider = part(item, "metadata"), part(item, "spec", "provider")
     name = next(iter(provider), "")
-    ready, reason = _ready(item)
+    ready, reason = _parse_ready(item)
     login = part(provider, "vault", "auth", "kubernetes")
     return Store(
         kind=kind,
@@ -166,9 +166,9 @@ def _store(kind: str, item: JsonObject) -> Store:
     )
 
 
-def _external_secret(item: JsonObject) -> ExternalSecret:
+def _parse_external_secret(item: JsonObject) -> ExternalSecret:
     metadata, spec = part(item, "metadata"), part(item, "spec")
-    ready, reason = _ready(item)
+    ready, reason = _parse_ready(item)
     synced = part(item, "status").get("refreshTime")
     store = part(spec, "secretStoreRef")
     return ExternalSecret(
@@ -178,11 +178,11 @@ def _external_secret(item: JsonObject) -> ExternalSecret:
         ready=ready,
         reason=reason,
         store=f"{store.get('kind') or 'SecretStore'}/{store['name']}" if store.get("name") else "",
-        sources=tuple(_through(part(spec, "target", "template"), spec)),
+        sources=tuple(_resolve_template_sources(part(spec, "target", "template"), spec)),
         generators=tuple(_generators(spec)),
-        refresh=_refresh(spec),
+        refresh=_parse_refresh_interval(spec),
         synced=datetime.fromisoformat(synced) if synced else None,
-        reads_store=any({"remoteRef", "extract", "find"} & one.keys() for one in _entries(spec)),
+        reads_store=any({"remoteRef", "extract", "find"} & entry.keys() for entry in _entries(spec)),
     )
 
 
@@ -192,41 +192,41 @@ def _entries(spec: JsonObject) -> list[JsonObject]:
 
 def _is_unchanged(entry: JsonObject, remote: JsonObject) -> bool:
     """Tell whether an entry takes the latest values of its ExternalSecret's store as they are."""
-    changed = any(remote.get(each) not in {None, "", "None"} for each in _CHANGES)
+    changed = any(remote.get(option) not in {None, "", "None"} for option in _CHANGES)
     return bool(remote.get("key")) and not (changed or entry.get("rewrite") or entry.get("sourceRef"))
 
 
 def _sources(spec: JsonObject) -> Iterator[Source]:
     """Yield the sources of the values before the template."""
-    for one in parts(spec, "data"):
-        if _is_unchanged(one, remote := part(one, "remoteRef")) and remote.get("property"):
-            yield Source(str(one.get("secretKey", "")), str(remote["key"]), str(remote["property"]))
+    for entry in parts(spec, "data"):
+        if _is_unchanged(entry, remote := part(entry, "remoteRef")) and remote.get("property"):
+            yield Source(str(entry.get("secretKey", "")), str(remote["key"]), str(remote["property"]))
     # Only the last one, which replaces the keys of earlier ones.
-    for one in parts(spec, "dataFrom")[-1:]:
-        if _is_unchanged(one, remote := part(one, "extract")) and not remote.get("property"):
+    for entry in parts(spec, "dataFrom")[-1:]:
+        if _is_unchanged(entry, remote := part(entry, "extract")) and not remote.get("property"):
             yield Source("", str(remote["key"]), "")
 
 
-def _through(template: JsonObject, spec: JsonObject) -> Iterator[Source]:
+def _resolve_template_sources(template: JsonObject, spec: JsonObject) -> Iterator[Source]:
     """Yield the sources of the Secret's keys: with a template, of those whose text is nothing but one value."""
     sources, texts = list(_sources(spec)), part(template, "data")
     if not template.get("templateFrom") and (not texts or template.get("mergePolicy") == "Merge"):
-        yield from (one for one in sources if not texts or (one.key and one.key not in texts))
-    named = {one.get("secretKey") for one in parts(spec, "data")}
+        yield from (source for source in sources if not texts or (source.key and source.key not in texts))
+    named = {entry.get("secretKey") for entry in parts(spec, "data")}
     for key, text in texts.items():
-        only = _ONE_VALUE.fullmatch(str(text))
-        name = str(only[1] or only[2]) if only else ""
+        match = _ONE_VALUE.fullmatch(str(text))
+        name = str(match[1] or match[2]) if match else ""
         if name and (name in named or len(parts(spec, "dataFrom")) == 1):
-            wanted = (one for one in sources if one.key == (name if name in named else ""))
-            yield from (Source(key, one.path, one.property or name) for one in wanted)
+            wanted = (source for source in sources if source.key == (name if name in named else ""))
+            yield from (Source(key, source.path, source.property or name) for source in wanted)
 
 
 def _generators(spec: JsonObject) -> list[str]:
-    found = (part(one, "sourceRef", "generatorRef") for one in _entries(spec))
-    return [f"{one.get('kind', '')}/{one['name']}" for one in found if one.get("name")]
+    references = (part(entry, "sourceRef", "generatorRef") for entry in _entries(spec))
+    return [f"{entry.get('kind', '')}/{entry['name']}" for entry in references if entry.get("name")]
 
 
-def _refresh(spec: JsonObject) -> timedelta | None:
+def _parse_refresh_interval(spec: JsonObject) -> timedelta | None:
     """Return the refresh interval; None where the policy or an interval of 0 turns refreshes off."""
     if spec.get("refreshPolicy") in {"CreatedOnce", "OnChange"}:
         return None
