@@ -89,7 +89,7 @@ def not_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iter
     ):
         return
     if any(rule["name"] == name for group in rules.groups(prometheus) for rule in parts(group, "rules")):
-        yield Finding.of(NOT_FIRING, Ref("Alert", "", name), f"it does not fire{_format_labels(labels)}")
+        yield Finding.of(NOT_FIRING, Ref("Alert", "", name), f"the alert does not fire{_format_labels(labels)}")
     else:
         yield _report_missing_rule(name)
 
@@ -108,7 +108,7 @@ def not_active(prometheus: Server, server: Server, name: str, labels: Mapping[st
             yield Finding.of(
                 SILENCED,
                 Ref("Silence", "", silence),
-                f"it mutes {name}{_format_labels(labels)}",
+                f"the silence mutes {name}{_format_labels(labels)}",
                 remediation=_format_expire_advice(silence),
             )
         if status.get("inhibitedBy"):
@@ -190,7 +190,7 @@ def silences(server: Server, longest: float) -> Iterator[Finding]:
             Ref("Silence", "", silence["id"]),
             (f"by {silence['createdBy']}: {silence['comment']}",),
         )
-        message = f"it mutes {', '.join(map(str, matchers))} for {span(duration)}, until {silence['endsAt']}"
+        message = f"the silence mutes {', '.join(map(str, matchers))} for {span(duration)}, until {silence['endsAt']}"
         if not any(map(_is_specific, matchers)):
             yield Finding.of(
                 SILENCED,

@@ -48,7 +48,7 @@ def uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: float)
         yield Finding.of(NOT_COLLECTED, where, message, remediation=advice)
     if not arriving and not missing:
         yield Finding.of(
-            NOT_COLLECTED, store, "it has no line of a running pod", remediation="Start the collector."
+            NOT_COLLECTED, store, "the store has no line of a running pod", remediation="Start the collector."
         )
 
 

@@ -72,7 +72,7 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
         if kind == "job":
             yield from _check_job(history, subject, monitors.get(subject, Ref("ScrapeJob", "", subject)))
         elif kind == "pod" and subject in ready and (change := history.count(name).collapsed(1)):
-            message = f"it is ready and used to be scraped, and has no target {change.since}"
+            message = f"the pod is ready and used to be scraped, but has no target {change.since}"
             yield Finding.of(
                 FLOW_STOPPED,
                 ready[subject],
@@ -90,7 +90,7 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
                 and not series.offering(server, metric)
             ):
                 names = ", ".join(sorted(readers[metric]))
-                message = f"it is up, and lacks {metric} {change.since}; the metric is read by {names}"
+                message = f"the job is up but lacks {metric} {change.since}; the metric is read by {names}"
                 advice = "Check whether an upgrade has renamed the metric, or a setting has switched it off."
                 yield Finding.of(
                     FLOW_STOPPED, monitors.get(job, Ref("ScrapeJob", "", job)), message, remediation=advice
@@ -156,19 +156,19 @@ def of_lines(
         yield Finding.of(
             FLOW_STOPPED,
             store.server.object,
-            f"it has no line of the last hours with the label {label}",
+            f"the store has no line of the last hours with the label {label}",
             remediation="Start the collector.",
         )
     for namespace in history.names:
         flow = history.count(namespace)
         if namespace in active_namespaces and (change := flow.ceased()):
-            message = f"it had lines at every reading of a week, and has had none {change.since}"
+            message = f"the namespace had lines at every reading of a week, and has had none {change.since}"
             advice = "Compare `kubectl logs` of its pods with the store: either they hang, or their lines are dropped."
             yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), message, remediation=advice)
         change = flow.ran_away(_FACTOR, _MANY_LINES_PER_SECOND)
         if change and rates(now, _STILL_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
             message = (
-                f"it logs {change.present:.0f} lines a second {change.since}; the previous peak was "
+                f"the namespace logs {change.present:.0f} lines a second {change.since}; the previous peak was "
                 f"{change.usual:.1f}"
             )
             yield Finding.of(
@@ -193,14 +193,14 @@ def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> It
     for integration in history.present:
         flow = history.level(integration)
         if change := flow.ceased():
-            message = f"it notified by {integration} at every reading of a week, and has not {change.since}"
+            message = f"Alertmanager notified by {integration} at every reading of a week, and has not {change.since}"
             yield Finding.of(
                 FLOW_STOPPED, alerts, message, remediation="Check the route of the alert that always fires."
             )
         change = flow.ran_away(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
         if change and rates(now, 2 * _STILL_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
             sends = (
-                f"it sends {change.present * 3600:.0f} notifications an hour by {integration} {change.since}"
+                f"Alertmanager sends {change.present * 3600:.0f} notifications an hour by {integration} {change.since}"
             )
             message = f"{sends}; the previous peak was {change.usual * 3600:.0f}"
             yield Finding.of(

@@ -58,7 +58,7 @@ def unhealthy(server: Server) -> Iterator[Finding]:
     """Yield a finding for each broken data source, or if there is no data source."""
     sources: list[JsonObject] = server.json("/api/datasources")
     if not sources:
-        yield Finding.of(NO_DATA_SOURCE, server.object, "it has no data source")
+        yield Finding.of(NO_DATA_SOURCE, server.object, "Grafana has no data source")
     for source in sources:
         reply = server.ask(f"/api/datasources/uid/{source['uid']}/health")
         health = parsed(reply.body) or {}

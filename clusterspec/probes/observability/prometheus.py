@@ -243,7 +243,7 @@ def not_reloaded(server: Server) -> Iterator[Finding]:
 
 def _report_no_targets(server: Server) -> Finding:
     advice = "Check its scrape configuration, and that its service account may list pods and endpoints."
-    return Finding.of(NO_TARGET, server.object, "it scrapes nothing", remediation=advice)
+    return Finding.of(NO_TARGET, server.object, "Prometheus has no scrape targets", remediation=advice)
 
 
 def _parse_monitor(pool: str) -> Ref:

@@ -119,7 +119,7 @@ def _report_lost_data(server: Server, what: str, age: float, now: float) -> Find
     return Finding.of(
         HISTORY_LOST,
         server.object,
-        f"it has no {what} from the day that ended {span(age)} ago; it was installed {span(now - server.created)} ago",
+        f"the store has no {what} from the day that ended {span(age)} ago; it was installed {span(now - server.created)} ago",
     )
 
 
@@ -187,18 +187,18 @@ def cramped(usage: Usage, promised: float) -> Iterator[Finding]:
     else:
         grows_to = usage.working + usage.growth * max(promised, usage.kept)
     if usage.refusing or (usage.volume is not None and usage.held >= usage.volume):
-        yield Finding.of(STORE_FULL, usage.object, f"it accepts no more data, at {size(usage.held)}")
+        yield Finding.of(STORE_FULL, usage.object, f"the store accepts no more data, at {size(usage.held)}")
     elif usage.limit is not None and needs > usage.limit:
-        message = f"{span(promised)} need {size(needs)}, and it deletes what exceeds {size(usage.limit)}"
+        message = f"{span(promised)} need {size(needs)}, but the store's size limit is {size(usage.limit)}"
         yield Finding.of(NO_ROOM, usage.object, message, remediation="Raise its size limit, or collect less.")
     elif usage.volume is not None and usage.kept is None and usage.limit is None and grows_to > usage.volume:
         left = span((usage.volume - usage.held) / usage.growth)
         message = (
-            f"it deletes nothing, holds {size(usage.held)} of {size(usage.volume)}, and is full in {left}"
+            f"the store deletes nothing, holds {size(usage.held)} of {size(usage.volume)}, and is full in {left}"
         )
         yield Finding.of(NO_ROOM, usage.object, message)
     elif usage.volume is not None and min(grows_to, usage.limit or grows_to) > usage.volume:
-        message = f"it grows to {size(min(grows_to, usage.limit or grows_to))}, and has room for {size(usage.volume)}"
+        message = f"the store will grow to {size(min(grows_to, usage.limit or grows_to))}, but has room for only {size(usage.volume)}"
         yield Finding.of(NO_ROOM, usage.object, message)
 
 

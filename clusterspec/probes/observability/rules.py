@@ -187,7 +187,7 @@ def failing(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
     """Yield the rules with an error, the groups that are overdue, and those PrometheusRules that are not loaded."""
     rule_groups, now = groups(server), prometheus.query(server, "vector(time())")[0].value
     if not rule_groups:
-        yield Finding.of(NO_RULE, server.object, "it has no rule")
+        yield Finding.of(NO_RULE, server.object, "Prometheus has no rules")
     for group in rule_groups:
         yield from _check_group(group, now)
     files = {PurePosixPath(group["file"]).stem for group in rule_groups}
@@ -220,5 +220,5 @@ def _check_group(group: JsonObject, now: float) -> Iterator[Finding]:
     last = max(unix(group["lastEvaluation"]), 0) if group["lastEvaluation"] > "1970" else 0
     if now - last > prometheus.overdue(group["interval"]):
         state = f"was last evaluated {span(now - last)} ago" if last else "has not been evaluated"
-        message = f"it {state}; its interval is {span(group['interval'])}"
+        message = f"the group {state}; its interval is {span(group['interval'])}"
         yield Finding.of(NOT_EVALUATED, Ref("RuleGroup", "", group["name"]), message)

@@ -149,7 +149,7 @@ def foreign_redirect(
 ) -> ForeignRedirect:
     """Repeat a client's request with foreign redirect URIs, six times at most.
 
-    The client's own URI is sent first: a provider may register the first URI that it gets. With `prompt=none`, a provider
+    The client's own URI is sent first: a provider may register the first URI it gets. With `prompt=none`, a provider
     has to redirect at once to a URI that it accepts. One that ignores this shows its form for the client's own URI,
     and must show something else for the foreign ones. session: as for `reply`.
 

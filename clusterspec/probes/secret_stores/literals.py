@@ -180,10 +180,10 @@ def _needles(secret: JsonObject) -> Iterator[tuple[str, str]]:
 
 
 class _Index:
-    """Finds many values in a text, in a time that does not grow with their number.
+    """Searches a text for many values in time independent of their number.
 
-    The text is looked up in pieces, at such a distance that one of them lies within the last ``SHORTEST`` characters
-    of any value in it.
+    Short pieces of the text are sampled at a stride that guarantees that one piece lies within the last ``SHORTEST``
+    characters of any value that occurs.
     """
 
     _PIECE = 8

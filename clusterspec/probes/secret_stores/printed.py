@@ -11,11 +11,11 @@ from clusterspec.probes import memory, sent
 from clusterspec.probes.outcomes import CannotObserve
 
 SECONDS = 120
-"""Enough to type a passphrase."""
+"""The command's timeout, long enough to type a passphrase."""
 
 
 def text(name: str, command: Sequence[str]) -> str:
-    """Return what the command prints, without the last line ends. Takes at most `SECONDS`.
+    """Return what the command prints, without trailing newlines. Takes at most `SECONDS`.
 
     Raises:
         CannotObserve: it fails. The error has none of its output, which may be the secret.
@@ -29,9 +29,9 @@ def text(name: str, command: Sequence[str]) -> str:
             value = userfiles.decoded(done.stdout).rstrip("\n")
             sent.announce(name, value)
             return value
-        why = f"ended with {done.returncode}" if done.returncode else "printed too much for a secret"
+        why = f"exited with code {done.returncode}" if done.returncode else "printed too much for a secret"
     except subprocess.TimeoutExpired:
-        why = f"did not end within {SECONDS} s"
+        why = f"did not finish within {SECONDS} s"
     except OSError as error:
         why = f"cannot start: {error.strerror}"
     except ValueError:
@@ -40,7 +40,7 @@ def text(name: str, command: Sequence[str]) -> str:
 
 
 def content(value: str) -> bytes:
-    """Return a secret as a file has it. OpenSSH refuses a key whose last line has no end."""
+    """Return a secret as file content. OpenSSH rejects a key without a trailing newline."""
     return (f"{value.rstrip()}\n" if "\n" in value else value).encode()
 
 

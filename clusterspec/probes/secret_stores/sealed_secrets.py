@@ -180,7 +180,7 @@ def _sealed_secret(item: JsonObject) -> SealedSecret:
     metadata = part(item, "metadata")
     synced = next((one for one in parts(item, "status", "conditions") if one.get("type") == "Synced"), None)
     current = part(item, "status").get("observedGeneration", 0) >= metadata.get("generation", 0)
-    reason = "no condition Synced" if synced is None else str(synced.get("message") or "")
+    reason = "no Synced condition" if synced is None else str(synced.get("message") or "")
     if synced is not None and not current:
         reason = f"its latest version was not processed yet; {reason}"
     return SealedSecret(

@@ -63,7 +63,7 @@ class Consumer:
     not_reloaded: frozenset[str] = frozenset()
 
     def only(self, secrets: Container[tuple[str, str]]) -> Consumer:
-        """Return it with only those of its Secrets that are in this set of (namespace, name)."""
+        """Return a copy restricted to these Secrets, given as (namespace, name)."""
         kept = frozenset(one for one in self.secrets if (self.namespace, one) in secrets)
         return replace(self, secrets=kept, not_reloaded=self.not_reloaded & kept)
 

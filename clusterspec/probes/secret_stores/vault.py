@@ -52,7 +52,7 @@ _STATUS: dict[Any, int] = {
 class VaultClient:
     """How Vault is reached.
 
-    url: "https://HOST:PORT". roots: PEM file of the trusted authorities; None for this machine's own.
+    url: "https://HOST:PORT". roots: PEM file of the trusted CAs; None for this machine's own.
     token: the file of the token; None for anonymous requests. timeout: seconds.
     """
 
@@ -172,7 +172,7 @@ def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
 
 
 def _reason(text: str) -> str:
-    """Return the list "errors" of an answer as text."""
+    """Return the list "errors" of a response as text."""
     said = ", ".join(map(str, (parsed(text.encode()) or {}).get("errors") or ())) or text
     return " ".join(said[:300].split()) or "no reason given"
 
@@ -183,7 +183,7 @@ def member(client: VaultClient, name: str) -> Member | NetworkFailure:
     if isinstance(health, NetworkFailure):
         return health
     if "sealed" not in health:
-        return Malformed(f"not the health of a Vault: {str(health)[:200]}")
+        return Malformed(f"not a Vault health response: {str(health)[:200]}")
     state, version = _state(health), str(health.get("version", ""))
     if state is not State.ACTIVE:
         return Member(name, state, version)
@@ -276,15 +276,15 @@ def _described(mount: JsonObject) -> str:
 
 
 def _data(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
-    """Return what an answer holds under "data"; every successful one has it."""
+    """Return what a response holds under "data"; every successful one has it."""
     reply = _json(client, call)
     if isinstance(reply, NetworkFailure):
         return reply
-    return part(reply, "data") or Malformed(f"an answer without data: {', '.join(reply) or 'nothing'}")
+    return part(reply, "data") or Malformed(f"a response without data: {', '.join(reply) or 'nothing'}")
 
 
 def _json(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
-    """Return the JSON object of an answer of any status; hvac parses only status 200."""
+    """Return the JSON object of a response of any status; hvac parses only status 200."""
     reply = ask(client, call)
     if isinstance(reply, NetworkFailure):
         return reply

@@ -1,4 +1,4 @@
-"""Many readings of one Vault over one connection: through a pod, each new connection starts a program."""
+"""Read many Vault paths over one connection, since each connection through a pod starts a process."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class Reader:
         self._headers = {"X-Vault-Token": client.token.read_text("utf-8").strip()} if client.token else {}
 
     def send(self, method: str, path: str, body: object = None, *, stream: bool = False) -> requests.Response:
-        """Return the answer with any status."""
+        """Send a request and return the response, whatever its status."""
         url = f"{self._client.url}/v1/{path}"
         try:
             return self._web.request(
@@ -59,7 +59,7 @@ class Reader:
         return {name.rstrip("/"): each for name, each in sorted(self.get(path).items())}
 
     def roles(self) -> Iterator[tuple[str, str, JsonObject]]:
-        """Yield the type of the auth method, the path and the data of all that lets somebody log in."""
+        """Yield the auth method type, path and data of every role, user, group and certificate login."""
         for mount, about in self.mounts("sys/auth").items():
             for folder in _ROLES.get(about["type"], ("role",)):
                 yield from ((about["type"], *each) for each in self.each(f"auth/{mount}/{folder}"))

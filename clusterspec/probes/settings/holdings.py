@@ -1,4 +1,4 @@
-"""The objects whose loss no other object would show."""
+"""Detect deleted objects and lost settings that no other object's status would reveal."""
 
 from __future__ import annotations
 
@@ -18,80 +18,80 @@ from clusterspec.probes.settings.recorded import Settings, flat
 
 DELETED = Rule(
     "Deleted",
-    summary="A claim, a CronJob, a route, a Service or a workload that was accepted no longer exists.",
-    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    summary="A previously accepted PVC, CronJob, route, Service or workload no longer exists.",
+    remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
     failing="A CronJob was pruned with its folder.",
     harmless="An HTTPRoute publishes all the paths of a deleted Ingress.",
 )
 VOLUME_REPLACED = Rule(
     "VolumeReplaced",
-    summary="A claim has another volume than when it was accepted.",
+    summary="A PVC is bound to a different volume than when it was accepted.",
     remediation="Look for the former volume, and keep both.",
-    failing="The claim was deleted and made anew.",
+    failing="The PVC was deleted and recreated.",
     harmless="The whole cluster was rebuilt.",
 )
 ROUTE_LOST = Rule(
     "RouteLost",
     summary="Nothing publishes a host and path any longer.",
-    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
     failing="An Ingress has lost its rule for `/api`.",
     harmless="Another Ingress has taken over the path.",
 )
 GUARD_LOST = Rule(
     "GuardLost",
-    summary="A path is still published, and what kept strangers out of it is gone.",
-    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    summary="A path is still published, but its authentication or source restriction was removed.",
+    remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
     failing="An Ingress has lost its annotation `auth-url`.",
     harmless="The path has moved to a route that demands a login too.",
 )
 CLAIM_LEFT = Rule(
     "ClaimLeft",
-    summary="A workload no longer mounts a claim that it had.",
-    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    summary="A workload no longer mounts one of its PVCs.",
+    remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
     failing="A chart's upgrade has switched persistence off.",
-    harmless="The claim is mounted at another path.",
+    harmless="The PVC is mounted at another path.",
 )
 TOLERATION_LOST = Rule(
     "TolerationLost",
     summary="A DaemonSet no longer tolerates a taint.",
-    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
     failing="The log collector has lost its toleration of control-plane nodes.",
-    harmless="It tolerates every taint now.",
+    harmless="The DaemonSet tolerates every taint now.",
 )
 ADDRESS_CHANGED = Rule(
     "AddressChanged",
     summary="A load balancer no longer has an address and port that it had.",
-    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
-    failing="The Service was made anew, and got the next address of the pool.",
+    remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
+    failing="The Service was recreated and got the next address in the pool.",
     harmless="The Service has a further port.",
 )
 
 
 HOLDINGS = "the objects"
-"""Their name among the sources of accepted settings."""
+"""The name of this source in the accepted settings."""
 GUARDED, GUARDED_BY = "guarded", "guarded by"
 """Keys of an Ingress or a route: what a visitor needs at each path, as "login at HOST/PATH"; and what demands it."""
 NOT_LISTED = "(not listed)"
-"""In place of an object: its key "kinds" has those that the user may not list."""
+"""A placeholder object whose "kinds" key lists the kinds that the user may not list."""
 _KINDS = ("PersistentVolumeClaim", "CronJob", "Ingress", "Deployment", "StatefulSet", "DaemonSet", "Service")
 _GUARDS = {"auth-url", "auth-type", "auth-tls-secret", "whitelist-source-range", "allowlist-source-range"}
-"""Annotations by which an Ingress keeps strangers out."""
+"""Ingress annotations that restrict access."""
 _ANY = "(any)"
 _PARTS = {
     "volume": (
         VOLUME_REPLACED,
-        "the claim was recreated with a new volume; its data were in the former one",
+        "the PVC was recreated with a new volume; its data was on the previous volume",
     ),
     "routes": (ROUTE_LOST, "no Ingress or route has {} any longer"),
-    "guards": (GUARD_LOST, "its annotation {} is gone, which kept strangers out"),
-    "claims": (CLAIM_LEFT, "it no longer mounts the claim {}, which has its data"),
-    "tolerated": (TOLERATION_LOST, "it no longer tolerates the taint {}, so such nodes get no pod of it"),
-    "addresses": (ADDRESS_CHANGED, "clients no longer reach it at {}"),
+    "guards": (GUARD_LOST, "the annotation {}, which restricted access, was removed"),
+    "claims": (CLAIM_LEFT, "the workload no longer mounts PVC {}, which holds its data"),
+    "tolerated": (TOLERATION_LOST, "the DaemonSet no longer tolerates the taint {}, so it does not run on those nodes"),
+    "addresses": (ADDRESS_CHANGED, "clients no longer reach the Service at {}"),
 }
 
 
 def held(api: Api) -> Settings:
-    """Return the claims, CronJobs, Ingresses, Services and workloads, without those that come and go with an owner."""
+    """Return the tracked fields of PVCs, CronJobs, Ingresses, Services and workloads that have no owner."""
     objects = snapshots.take(api, "Namespace", *_KINDS)
     cluster = part(objects.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
     items = (item for kind in _KINDS for item in objects.all(kind))
@@ -137,7 +137,7 @@ def _each(kept: Mapping[str, str], key: str) -> list[str]:
 
 
 def _opened(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> str:
-    """Return what a visitor no longer needs, at paths that are still published."""
+    """Return the access restrictions that were removed from paths that are still published."""
     lost = (guard for guard in _each(old, GUARDED) if guard not in guarded)
     return ", ".join(guard for guard in lost if guard.partition(" at ")[2] in routed)
 

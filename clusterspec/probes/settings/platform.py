@@ -41,7 +41,7 @@ _DECLARING = frozenset(
 
 
 def of_vault(vault: Reader) -> Settings:
-    """Return its engines, auth methods, roles, policies, groups, quotas, audit devices and seal."""
+    """Return Vault's engines, auth methods, roles, policies, groups, quotas, audit devices and seal."""
     found: dict[str, object] = {f"Vault setting {path}": vault.get(path) for path in _SINGLE}
     for mount, about in vault.mounts("sys/mounts").items():
         own = vault.get(f"{mount}/config") if flat(about).get("options.version") == "2" else {}
@@ -64,7 +64,7 @@ def of_vault(vault: Reader) -> Settings:
 
 
 def of_zone(inside: Vantage, zone: str) -> Settings:
-    """Return its records and metadata in PowerDNS, without the serial, challenges, and what external-dns owns."""
+    """Return a zone's records and metadata in PowerDNS, without the serial, challenges, and what external-dns owns."""
     records = powerdns.records(inside, zone)
     markers = {one.name for one in records if one.rdtype == "TXT" and "heritage=external-dns" in one.data}
     sets = defaultdict[str, list[tuple[int, str]]](list)
@@ -92,7 +92,7 @@ def of_rbac(api: Api) -> Settings:
 
 
 def _of_rbac(item: JsonObject) -> dict[str, str]:
-    # A hand that only removes a rule or a subject becomes the manager of the whole list too.
+    # A manual edit that only removes a rule or subject also becomes the whole list's field manager.
     managers = {each.get("manager", "") for each in parts(item, "metadata", "managedFields")}
     subjects = (f"{one['kind']} {one.get('namespace', '')}/{one['name']}" for one in parts(item, "subjects"))
     found = {

@@ -1,4 +1,4 @@
-"""The settings of Keycloak and of authentik, and what ends there, by the API of their administrators."""
+"""Read settings and credential expiry dates from the Keycloak and authentik admin APIs."""
 
 from __future__ import annotations
 
@@ -91,14 +91,14 @@ def of_keycloak(ask: Ask, realm: str) -> Settings:
 
 
 def _as_used(mapper: JsonObject) -> JsonObject:
-    """Keycloak adds this setting to a mapper of groups at the first login."""
+    """Normalise a group mapper by adding the setting that Keycloak adds at the first login."""
     if mapper.get("protocolMapper") != "oidc-group-membership-mapper":
         return mapper
     return {**mapper, "config": {**part(mapper, "config"), "multivalued": "true"}}
 
 
 def _by_name(item: JsonObject) -> JsonObject:
-    """An object whose mappers and steps are keyed, so that a difference names one of them."""
+    """Key an object's mappers and steps by name, so that a difference identifies one of them."""
     steps = {
         f"{each.get('priority')} {each.get('authenticator') or each.get('flowAlias')}": each
         for each in parts(item, "authenticationExecutions")
@@ -124,7 +124,7 @@ def _users(ask: Ask, realm: str) -> dict[str, object]:
 
 
 def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
-    """Yield the ends of the certificates of active keys, and of client secrets under a policy of rotation."""
+    """Yield the expiry of the certificates of active keys, and of client secrets under a policy of rotation."""
     base = f"/admin/realms/{quote(realm, safe='')}"
     for key in shaped(ask("GET", f"{base}/keys"), {"keys": [dict]})["keys"]:
         if key.get("validTo") and key.get("status") == "ACTIVE":
@@ -144,7 +144,7 @@ def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
 
 
 def of_authentik(listed: Listed) -> Settings:
-    """Return its applications, providers, flows, stages, policies, users and groups; references are by name."""
+    """Return authentik's applications, providers, flows, stages, policies, users and groups; references are by name."""
     objects: dict[str, JsonObject] = {}
     for path, (word, key) in _AUTHENTIK.items():
         for each in listed(path):
@@ -182,13 +182,13 @@ def _named(item: JsonObject, names: dict[str, str]) -> JsonObject:
             return list(map(named, value))  # pyright: ignore[reportUnknownArgumentType]
         return names.get(value, value) if isinstance(value, str) else value
 
-    # The name of a key pair is no secret, though its field is called like one.
+    # Rename the field so that it is not redacted: it holds a key pair's name, not a secret.
     own = {key: value for key, value in item.items() if not key.endswith("_obj")}
     return {key.replace("signing_key", "signing_key_pair"): named(value) for key, value in own.items()}
 
 
 def ends_in_authentik(listed: Listed) -> Iterator[Expiry]:
-    """Yield the ends of API tokens and app passwords, and of the certificates by which providers sign."""
+    """Yield the expiry of API tokens and app passwords, and of the certificates by which providers sign."""
     for each in listed("/core/tokens/"):
         if each.get("expiring") and each.get("expires") and each.get("intent") in {"api", "app_password"}:
             yield Expiry(

@@ -1,4 +1,4 @@
-"""Settings as texts by object and key, without secrets and without what a rebuild changes; and their differences."""
+"""Flatten and compare settings, omitting secrets and values that change with every rebuild."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import SCRATCH
 
 Settings = Mapping[str, Mapping[str, str]]
-"""By the object as findings name it, then by key. Keys of nested values are joined by dots."""
+"""Setting values by object name, then by key. Nested keys are joined with dots."""
 DECLARED = "declared by"
-"""The key of an object that only Git or the product itself has written. Its changes are no differences."""
+"""Marks an object written only by GitOps or the product itself. Its changes are not drift."""
 HIDDEN = "(a secret)"
 _SECRET = re.compile(
     r"(secret|passw(or)?d|pass|credentials?|token|jwt|private_?key|api_?key|[_.]key|authorization(_header)?|dsn)$",
@@ -23,16 +23,16 @@ _SECRET = re.compile(
 _GENERATED = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=auth_)([a-z]+)_[0-9a-f]{8}\b")
 _USERINFO = re.compile(r"(?<=://)[^/@\s]+@")
 _SIGNED = re.compile(r"\?(?:[^\s,;)]*&)?(?:token|sig|signature|x-amz-signature)=[^\s,;)]*", re.IGNORECASE)
-"""The query of a signed URL, which is another at each reading: "/files/media/public/wiki.png?token=eyJhbGciOi…"."""
+"""The query of a signed URL, which changes on every request: "/files/media/public/wiki.png?token=eyJhbGciOi…"."""
 _PEM = re.compile(r"-----BEGIN ([A-Z ]+)-----.*-----END [A-Z ]+-----", re.DOTALL)
 _SHOWN = 160
-_UNDO = "Undo it. If it is wanted: clusterspec drift --accept"
+_UNDO = "Revert the change. If it is intended, run: clusterspec drift --accept"
 
 SETTING_ADDED = Rule(
     "SettingAdded",
     "A role, client, record or the like was added outside Git since the settings were accepted.",
     _UNDO,
-    failing="Somebody has made a policy in Vault by hand.",
+    failing="Someone created a Vault policy manually.",
     harmless="A user has signed in for the first time.",
 )
 SETTING_REMOVED = Rule(
@@ -46,7 +46,7 @@ SETTING_CHANGED = Rule(
     "SettingChanged",
     "A value differs from the accepted one, and Git does not declare it.",
     _UNDO,
-    failing="A project of Harbor was made public.",
+    failing="A Harbor project was made public.",
     harmless="Only the time of its last update differs.",
 )
 
@@ -85,7 +85,7 @@ def _unsigned(text: str) -> str:
 
 
 def of_the_platform(settings: Settings) -> dict[str, Mapping[str, str]]:
-    """Return them without the objects that scenarios create."""
+    """Return the settings without the objects that scenarios create."""
     return {name: each for name, each in sorted(settings.items()) if not SCRATCH.search(name)}
 
 

@@ -18,7 +18,7 @@ _SILENT = re.compile(r"timed out|no reply|no matching peer|node key has expired|
 
 @dataclass(frozen=True, slots=True)
 class Peer:
-    """Another node. routes: those for which the client sends to it."""
+    """Another tailnet node. routes: the subnets that the client routes through this peer."""
 
     name: str
     addresses: tuple[str, ...]
@@ -27,7 +27,7 @@ class Peer:
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """state: "Running", "Stopped", "NeedsLogin", "NoState" …, or `NO_DAEMON`. health: the client's own warnings."""
+    """The client's status. state: such as "Running", "NeedsLogin" or `NO_DAEMON`. health: its warnings."""
 
     state: str
     accepts_routes: bool = False
@@ -82,7 +82,7 @@ class Client:
         return self._json(self._run("debug", "prefs"), name)[name]
 
     def ping(self, address: str, count: int = 3) -> Pong | None:
-        """Return the best path of so many pings, which no policy of the tailnet stops; None without an answer."""
+        """Return the best path after `count` pings, which bypass the tailnet's ACLs; None without a reply."""
         done = self._run("ping", f"--c={count}", "--timeout=2s", address)
         if paths := _PONG.findall(done.stdout):
             return Pong(paths[-1])

@@ -95,7 +95,7 @@ class Headscale:
         self._change("POST", f"node/{node}/approve_routes", {"routes": list(routes)})
 
     def expire(self, node: str) -> None:
-        """End the key of the node with this id. Raises as `approve`."""
+        """Expire the key of the node with this id. Raises as `approve`."""
         self._change("POST", f"node/{node}/expire", {})
 
     def remove(self, node: str) -> None:
@@ -130,7 +130,7 @@ class Headscale:
             return read(answer.json())
         except (ValueError, KeyError, TypeError, AttributeError):
             raise CannotObserve(
-                url, self.vantage.name, "this is no answer of Headscale 0.26 or newer"
+                url, self.vantage.name, "the response is not from Headscale 0.26 or newer"
             ) from None
 
 
@@ -150,5 +150,5 @@ def _member(node: JsonObject) -> Member:
 
 
 def _time(text: Any) -> datetime | None:
-    """Go's zero time means never, as null does."""
+    """Parse an expiry time. Both null and Go's zero time mean never."""
     return datetime.fromisoformat(text) if text and not text.startswith("0001-") else None

@@ -1,4 +1,4 @@
-"""What is wrong with a tailnet, from its observations. Nothing here uses the network."""
+"""Evaluate tailnet observations and report findings. This module makes no network requests."""
 
 from __future__ import annotations
 
@@ -19,22 +19,22 @@ from clusterspec.probes.tailnet.headscale import ApiKey, Member
 CERTIFICATE_NOT_TRUSTED = Rule(
     "CertificateNotTrusted",
     summary="The certificate of the tailnet's control server is not trusted.",
-    remediation="Renew its certificate: clients refuse its relay, without which they find no new path.",
-    failing="It ended a day ago.",
-    harmless="It is signed by an authority that the inventory names.",
+    remediation="Renew the certificate. Until then, clients reject the server's relay and cannot find new paths.",
+    failing="The certificate expired a day ago.",
+    harmless="The certificate is signed by a CA listed in the inventory.",
 )
 CERTIFICATE_EXPIRES_SOON = Rule(
     "CertificateExpiresSoon",
-    summary="The certificate of the tailnet's control server ends soon.",
-    remediation="Renew it, and restart Headscale.",
-    failing="It ends next week.",
-    harmless="It ends in two months.",
+    summary="The certificate of the tailnet's control server expires soon.",
+    remediation="Renew the certificate and restart Headscale.",
+    failing="The certificate expires next week.",
+    harmless="The certificate expires in two months.",
 )
 CONTROL_UNREACHABLE = Rule(
     "ControlUnreachable",
     summary="The tailnet's control server does not answer.",
     remediation=(
-        "Check that Headscale runs, and the way to it: without it no "
+        "Check that Headscale is running and reachable. Without it, no "
         "route fails over, and no client can join."
     ),
     failing="Headscale is stopped.",
@@ -42,8 +42,8 @@ CONTROL_UNREACHABLE = Rule(
 )
 NOT_JOINED = Rule(
     "NotJoined",
-    summary="A machine is no node of the tailnet.",
-    remediation="Join it with a new pre-auth key; the one in its configuration may have expired.",
+    summary="A machine has not joined the tailnet.",
+    remediation="Join the machine with a new pre-auth key; the one in its configuration may have expired.",
     failing="A rebuilt machine had an expired pre-auth key.",
     harmless="The machine has a node, which is offline.",
 )
@@ -64,27 +64,27 @@ NO_NODE_CONNECTED = Rule(
 OFFLINE = Rule(
     "Offline",
     summary="A machine's node is not connected to the control server.",
-    remediation="Read the log of its tailscaled: it is stopped, or does not reach the control server.",
-    failing="Its tailscaled is stopped.",
+    remediation="Read the machine's tailscaled log: the daemon is stopped or cannot reach the control server.",
+    failing="The machine's tailscaled is stopped.",
     harmless="One of the owner's own devices is offline.",
 )
 ROUTE_NOT_ADVERTISED = Rule(
     "RouteNotAdvertised",
     summary="A router does not advertise the route to the cluster.",
-    remediation="Set --advertise-routes on it.",
-    failing="Its client was started without `--advertise-routes`.",
+    remediation="Set --advertise-routes on the router.",
+    failing="The client was started without `--advertise-routes`.",
     harmless="A worker advertises nothing.",
 )
 ROUTE_NOT_APPROVED = Rule(
     "RouteNotApproved",
     summary="A router advertises the route, and the control server has not approved it.",
     remediation="Run `headscale nodes approve-routes`.",
-    failing="Its key had no tag that the policy approves.",
+    failing="The router's key had no tag that the policy approves.",
     harmless="The route is approved, and another router serves it.",
 )
 FOREIGN_ROUTER = Rule(
     "ForeignRouter",
-    summary="A node that is no router may serve the route, or a part of it.",
+    summary="A node that is not a router may serve the route, or a part of it.",
     remediation="Withdraw the approval of this route.",
     failing="A laptop has an approved route to one address of the cluster.",
     harmless="An exit node has the route `0.0.0.0/0`.",
@@ -98,21 +98,21 @@ ROUTE_NOT_SERVED = Rule(
 )
 KEY_EXPIRED = Rule(
     "KeyExpired",
-    summary="The key of a node, or the suite's key for the control server, has ended.",
+    summary="A node key or clusterspec's Headscale API key has expired.",
     remediation="Log the node in again, or create another key.",
-    failing="The router's key ended a day ago.",
-    harmless="A node that has joined by a pre-auth key has no end.",
+    failing="The router's key expired a day ago.",
+    harmless="A node that joined with a pre-auth key never expires.",
 )
 KEY_EXPIRES_SOON = Rule(
     "KeyExpiresSoon",
-    summary="The key of a node, or the suite's key for the control server, ends soon.",
+    summary="A node key or clusterspec's Headscale API key expires soon.",
     remediation="Log the node in again, or create another key.",
-    failing="The API key ends next week.",
-    harmless="The key of one of the owner's own devices ends next week.",
+    failing="The API key expires next week.",
+    harmless="The key of one of the owner's own devices expires next week.",
 )
 LOSS_UNNOTICED = Rule(
     "LossUnnoticed",
-    summary="The control server leaves the route with a router that is lost.",
+    summary="The control server does not fail the route over from a router that is down.",
     remediation=(
         "Run Headscale 0.29 or newer, with node.routes.ha.probe_interval above 0: it then probes the "
         "routers. Without that it waits until TCP gives up, after a quarter of an hour."
@@ -132,36 +132,36 @@ RELAYED = Rule(
 )
 CLIENT_NOT_RUNNING = Rule(
     "ClientNotRunning",
-    summary="The tailnet's client on the VPS does not run.",
+    summary="The Tailscale client on the VPS is not running.",
     remediation="Start tailscaled, and run `tailscale up`.",
-    failing="Its state is `NeedsLogin`.",
-    harmless="It runs, and has lost the control server.",
+    failing="The client's state is `NeedsLogin`.",
+    harmless="The client runs but has lost the control server.",
 )
 ROUTES_NOT_ACCEPTED = Rule(
     "RoutesNotAccepted",
     summary="The VPS ignores the routes of the tailnet.",
     remediation="Run `tailscale set --accept-routes` on the VPS.",
-    failing="Its client was started without `--accept-routes`.",
-    harmless="It accepts routes, and no peer offers one.",
+    failing="The client was started without `--accept-routes`.",
+    harmless="The VPS accepts routes, and no peer offers one.",
 )
 ROUTE_NOT_RECEIVED = Rule(
     "RouteNotReceived",
     summary="No peer offers the VPS the route to the cluster.",
     remediation="Check that a node serves the route, and that the tailnet's policy lets the VPS reach it.",
     failing="The policy has no rule from the VPS to the route.",
-    harmless="Another router than before offers it.",
+    harmless="A different router now offers the route.",
 )
 ROUTE_OUTDATED = Rule(
     "RouteOutdated",
     summary="The VPS still sends to a router that is lost.",
-    remediation="Check its connection to the control server.",
-    failing="Its client has no connection to the control server.",
-    harmless="It has switched to the next router.",
+    remediation="Check the VPS' connection to the control server.",
+    failing="The client has no connection to the control server.",
+    harmless="The VPS has switched to the next router.",
 )
 ROUTER_SILENT = Rule(
     "RouterSilent",
-    summary="A router answers no ping of the VPS.",
-    remediation="Check its tailscaled.",
+    summary="A router does not answer pings from the VPS.",
+    remediation="Check that tailscaled is running on the router.",
     failing="The router is off.",
     harmless="The router answers through a relay.",
 )
@@ -169,10 +169,10 @@ ROUTER_NOT_FORWARDING = Rule(
     "RouterNotForwarding",
     summary="A router answers pings, and the VPS does not reach what is behind it.",
     remediation=(
-        "Check its chain FORWARD (ts-forward must come before any refusal), net.ipv4.ip_forward, "
+        "Check the router's FORWARD chain (ts-forward must come before any refusal), net.ipv4.ip_forward, "
         "--snat-subnet-routes, and the ports in the tailnet's policy."
     ),
-    failing="Its firewall refuses forwarded packets.",
+    failing="The router's firewall refuses forwarded packets.",
     harmless="The address does not answer at home either.",
     shallow=True,
     former_reasons=("NotForwarded",),
@@ -180,9 +180,9 @@ ROUTER_NOT_FORWARDING = Rule(
 OWN_NETWORK_THROUGH_TUNNEL = Rule(
     "OwnNetworkThroughTunnel",
     summary="A node sends to addresses of its own network through the tailnet.",
-    remediation="Remove --accept-routes from its client: Tailscale's table comes before the main one.",
+    remediation="Remove --accept-routes from the node's client: Tailscale's table comes before the main one.",
     failing="A router has `--accept-routes`.",
-    harmless="It sends only to the tailnet's own addresses through the tunnel.",
+    harmless="The node sends only to the tailnet's own addresses through the tunnel.",
 )
 
 
@@ -192,7 +192,10 @@ Members = Sequence[Member]
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """routers: the names of the nodes that advertise `route`. others: of further nodes. vps: its tailnet address."""
+    """The expected tailnet.
+
+    routers: the nodes that must advertise `route`. others: the other nodes. vps: the VPS' tailnet address.
+    """
 
     route: str
     routers: tuple[str, ...]
@@ -249,7 +252,7 @@ def of_membership(plan: Plan, members: Members) -> Iterator[Finding]:
 
 
 def _of_twins(plan: Plan, twins: Members) -> str:
-    """Return the advice for nodes of one name. Only an offline one beside the one that is online is left over."""
+    """Return advice for duplicate nodes. An offline node is stale only if exactly one other is online."""
     offline = [twin for twin in twins if not twin.online and plan.vps not in twin.addresses]
     if len(offline) == len(twins) - 1 and any(twin.online for twin in twins):
         return f"Remove the old one: `headscale nodes delete --identifier {offline[0].id}`."
@@ -279,7 +282,7 @@ def of_routers(plan: Plan, members: Members) -> Iterator[Finding]:
         if (one := current.get(name)) is None:
             yield _absent(plan, name)
         elif plan.route not in one.advertised:
-            message = f"it advertises {', '.join(one.advertised) or 'nothing'}, not {plan.route}"
+            message = f"the router advertises {', '.join(one.advertised) or 'nothing'}, not {plan.route}"
             yield Finding.of(
                 ROUTE_NOT_ADVERTISED, node(name), message, remediation=f"Set --advertise-routes={plan.route}."
             )
@@ -299,7 +302,7 @@ def of_routers(plan: Plan, members: Members) -> Iterator[Finding]:
         if taken := [
             str(each) for each in routes if each.overlaps(route) and each.prefixlen >= route.prefixlen
         ]:
-            message = f"it is no control-plane node, and may serve {', '.join(taken)}"
+            message = f"the node is not a control-plane node but may serve {', '.join(taken)}"
             yield Finding.of(FOREIGN_ROUTER, node(one.name), message)
 
 
@@ -315,7 +318,7 @@ def of_holder(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
             else "Start tailscaled on the control-plane nodes; approve their route."
         )
         message = (
-            f"no node serves it, {'although one' if able else 'and none'} with the approved route is online"
+            f"no node serves the route, {'although one' if able else 'and none'} with the approved route is online"
         )
         yield Finding.of(
             ROUTE_NOT_SERVED,
@@ -325,15 +328,15 @@ def of_holder(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
             remediation=advice,
         )
     elif holder.expires and holder.expires <= now:
-        message = f"it serves {plan.route} with an expired key, so its peers drop its packets"
+        message = f"the node serves {plan.route} with an expired key, so its peers drop its packets"
         yield Finding.of(
             KEY_EXPIRED,
             node(holder.name),
             message,
-            remediation="Log it in again: `tailscale up --force-reauth`.",
+            remediation="Log the node in again: `tailscale up --force-reauth`.",
         )
     elif not holder.online:
-        message = f"it serves {plan.route}, and is offline"
+        message = f"the node serves {plan.route}, and is offline"
         yield Finding.of(
             OFFLINE,
             node(holder.name),
@@ -358,7 +361,7 @@ def needs_control(found: Finding) -> Finding:
     """Return what a finding means if it has appeared with the loss of the control server."""
     if found.reason != ROUTER_SILENT.reason:
         return found
-    message = f"without the control server and its relay, it does not reach {found.object}"
+    message = f"without the control server and its relay, the VPS does not reach {found.object}"
     return Finding.of(RELAYED, node(VPS), message, found.message)
 
 
@@ -367,7 +370,7 @@ def of_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
     if vps.state != RUNNING:
         yield Finding.of(CLIENT_NOT_RUNNING, node(VPS), f"its state is {vps.state}", *vps.health)
     elif not vps.accepts_routes:
-        yield Finding.of(ROUTES_NOT_ACCEPTED, node(VPS), "it ignores advertised routes", *vps.health)
+        yield Finding.of(ROUTES_NOT_ACCEPTED, node(VPS), "the VPS ignores advertised routes", *vps.health)
     elif (router := vps.router(plan.route)) is None:
         message = f"none of its {len(vps.peers)} peers offers it {plan.route}"
         advice = (
@@ -375,7 +378,7 @@ def of_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
         )
         yield Finding.of(ROUTE_NOT_RECEIVED, node(VPS), message, *vps.health, remediation=advice)
     elif router.name == lost:
-        yield Finding.of(ROUTE_OUTDATED, node(VPS), f"it still sends to {lost}", *vps.health)
+        yield Finding.of(ROUTE_OUTDATED, node(VPS), f"the VPS still sends to {lost}", *vps.health)
 
 
 def of_forwarding(router: str, pong: Pong | None, failed: Mapping[str, NetworkFailure]) -> Iterator[Finding]:
@@ -388,21 +391,21 @@ def of_forwarding(router: str, pong: Pong | None, failed: Mapping[str, NetworkFa
             "Check its power and its key. Only Headscale 0.29 or newer notices a silent loss within seconds."
         )
         yield Finding.of(
-            ROUTER_SILENT, node(router), f"it has the route and answers no ping; {said}", remediation=advice
+            ROUTER_SILENT, node(router), f"the router has the route but does not answer pings; {said}", remediation=advice
         )
     else:
-        yield Finding.of(ROUTER_NOT_FORWARDING, node(router), f"it answers pings, but behind it {said}")
+        yield Finding.of(ROUTER_NOT_FORWARDING, node(router), f"the router answers pings, but connections through it fail: {said}")
 
 
 def of_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
     """Yield the routers to which the VPS has no direct path; or the VPS, if all are relayed."""
     relayed = {name: pong.via for name, pong in pongs.items() if pong and not pong.direct}
     if relayed and len(relayed) == len(pongs):
-        yield Finding.of(RELAYED, node(VPS), f"it reaches {', '.join(relayed)} only by a relay")
+        yield Finding.of(RELAYED, node(VPS), f"the VPS reaches {', '.join(relayed)} only by a relay")
         return
     for name, pong in pongs.items():
         if pong is None:
-            yield Finding.of(ROUTER_SILENT, node(name), "it answers no ping of the VPS")
+            yield Finding.of(ROUTER_SILENT, node(name), "the router does not answer pings from the VPS")
         elif name in relayed:
             yield Finding.of(RELAYED, node(name), f"the VPS reaches it only by {pong.via}")
 
@@ -412,13 +415,13 @@ def of_own_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Find
     if far := [
         to for to, hop in hops.items() if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
     ]:
-        message = f"it sends to {', '.join(far)} through the tailnet, although they are on its own network"
+        message = f"the node sends to {', '.join(far)} through the tailnet, although they are on its own network"
         yield Finding.of(OWN_NETWORK_THROUGH_TUNNEL, node(name), message)
 
 
 def of_keys(plan: Plan, members: Members, key: ApiKey, now: datetime) -> Iterator[Finding]:
-    """Yield the keys of the machines, and the suite's own, that end too soon."""
-    again = "Log it in again with a pre-auth key: such a node has no end."
+    """Yield findings for node keys and clusterspec's API key if they have expired or expire soon."""
+    again = "Log the node in again with a pre-auth key, so that it never expires."
     ends = [(node(name), one.expires, again) for name, one in plan.current(members).items()]
     ends.append(
         (Ref("Tailnet", "", f"API key {key.id}"), key.expires, "Create another: `headscale apikeys create`.")
@@ -436,7 +439,7 @@ def of_certificate(plan: Plan, shown: Handshake | NetworkFailure, now: datetime)
     if isinstance(shown, NetworkFailure):
         yield unreachable(shown)
         return
-    until = f"it is valid until {shown.not_after:%Y-%m-%d %H:%M} UTC"
+    until = f"the certificate is valid until {shown.not_after:%Y-%m-%d %H:%M} UTC"
     if not shown.verified:
         yield unreachable(Untrusted(f"{shown.why_not}; {until}"))
     elif shown.not_after < now + timedelta(days=plan.days_left):

@@ -1,4 +1,4 @@
-"""Observe a tailnet and judge it. Each check returns its findings."""
+"""Observe a tailnet and evaluate it. Each check returns its findings."""
 
 from __future__ import annotations
 
@@ -20,54 +20,54 @@ Place = tuple[str, int]
 """An address and a TCP port."""
 _CONNECT = 2.0
 _PATIENT = 12
-"""Pings, a second apart: a client tries the direct paths again every 5 s."""
+"""The number of pings, one per second. A client retries direct paths every 5 s."""
 
 
 @dataclass(frozen=True, slots=True)
 class Survey:
-    """A tailnet, by its control server and the client of the VPS. Every check raises CannotObserve as these do."""
+    """Tailnet checks that query the control server and the VPS' client. Each may raise CannotObserve."""
 
     plan: Plan
     control: Headscale
     vps: Client
 
     def membership(self) -> Findings:
-        """Each machine has exactly one node."""
+        """Check that each machine has exactly one node."""
         return self._of_members(lambda found: rules.of_membership(self.plan, found))
 
     def connections(self) -> Findings:
-        """Each machine is connected to the control server."""
+        """Check that each machine is connected to the control server."""
         return self._of_members(lambda found: rules.of_connections(self.plan, found, self.vps.status()))
 
     def routers(self) -> Findings:
-        """The route is advertised by the routers only, and approved."""
+        """Check that the route is advertised by the routers only, and approved."""
         return self._of_members(lambda found: rules.of_routers(self.plan, found))
 
     def holder(self) -> Findings:
-        """A working node serves the route."""
+        """Check that a working node serves the route."""
         return self._of_members(lambda found: rules.of_holder(self.plan, found, datetime.now(UTC)))
 
     def keys(self) -> Findings:
-        """No key ends soon."""
+        """Check that no key expires soon."""
         key = self.control.own_key()
         if isinstance(key, NetworkFailure):
             return (rules.unreachable(key),)
         return self._of_members(lambda found: rules.of_keys(self.plan, found, key, datetime.now(UTC)))
 
     def certificate(self) -> Findings:
-        """The certificate of the control server is trusted, and does not end soon."""
+        """Check that the control server's certificate is trusted and does not expire soon."""
         return tuple(rules.of_certificate(self.plan, self.control.certificate(), datetime.now(UTC)))
 
     def acceptance(self) -> Findings:
-        """The VPS has the route. This does not need the control server."""
+        """Check that the VPS has the route. This does not need the control server."""
         return tuple(rules.of_vps(self.plan, self.vps.status()))
 
     def paths(self) -> Findings:
-        """The VPS has a direct path to each router."""
+        """Check that the VPS has a direct path to each router."""
         return self._of_members(self._paths)
 
     def forwarding(self, places: Iterable[Place], *, all_of_them: bool = True) -> Findings:
-        """The VPS connects to all these places, or to one. This does not need the control server."""
+        """Check that the VPS connects to all these places, or to one. This does not need the control server."""
         places = tuple(places)
         failed = _failures(self.vps.vantage, places)
         if not failed or (not all_of_them and len(failed) < len(places)):
@@ -79,7 +79,7 @@ class Survey:
         return tuple(rules.of_forwarding(router.name, self.vps.ping(router.addresses[0]), failed))
 
     def failover(self, lost: str, places: Iterable[Place]) -> Findings:
-        """Another router than this one serves the route, and the VPS connects through it to one of these places."""
+        """Check that another router took over from `lost`, and that the VPS reaches an endpoint through it."""
         return (
             self._of_members(lambda found: rules.of_successor(self.plan, found, lost, datetime.now(UTC)))
             or tuple(rules.of_vps(self.plan, self.vps.status(), lost))
@@ -92,7 +92,7 @@ class Survey:
         return tuple(map(rules.needs_control, self.forwarding(places)))
 
     def whole(self) -> Findings:
-        """All machines are connected, and the VPS has the route; the findings of the first check that has any."""
+        """Check connections, routers and the route; return the findings of the first check that fails."""
         return self.connections() or self.routers() or self.holder() or self.acceptance()
 
     def _paths(self, members: tuple[Member, ...]) -> Iterable[Finding]:

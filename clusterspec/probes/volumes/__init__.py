@@ -1,1 +1,1 @@
-"""What the nodes know of volumes, and no object shows."""
+"""Volume state that is visible only on the nodes, not in the Kubernetes API."""

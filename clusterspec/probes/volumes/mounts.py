@@ -1,4 +1,4 @@
-"""Whether a claim is really mounted in the containers that name it, as their kernel sees it. Nothing is written."""
+"""Check in the kernel's mount table that PVCs are really mounted in their containers. Read-only."""
 
 from __future__ import annotations
 
@@ -21,30 +21,30 @@ from clusterspec.probes.vantage import Vantage
 
 VOLUME_NOT_MOUNTED = Rule(
     "VolumeNotMounted",
-    summary="A container has a bare folder of the node in place of its claim.",
-    remediation="Copy what it has written out of the pod first; then restart it.",
+    summary="A container writes to a plain node directory because its PVC is not mounted.",
+    remediation="Copy the container's data out of the pod first, then restart the pod.",
     failing="The driver reported a mount that it had not made.",
     harmless="The volume is a folder of the node by design.",
 )
 VOLUME_FOLDER_DELETED = Rule(
     "VolumeFolderDeleted",
-    summary="The folder behind a mounted claim was deleted.",
+    summary="The folder behind a mounted PVC was deleted.",
     remediation="Restore the data, and restart the pod.",
     failing="Somebody has removed the folder of a local volume on its node.",
     harmless="The folder exists, and is empty.",
 )
 VOLUME_STALE = Rule(
     "VolumeStale",
-    summary="The file system of a mounted claim does not answer.",
-    remediation="Check its server or disk, and restart the pod.",
+    summary="The file system of a mounted PVC does not answer.",
+    remediation="Check the volume's server or disk, and restart the pod.",
     failing="The NFS server was replaced, and the handle is stale.",
     harmless="The probe is not permitted to enter the folder.",
 )
 VOLUME_READ_ONLY = Rule(
     "VolumeReadOnly",
-    summary="A claim that its pod mounts for writing is read-only.",
+    summary="A PVC that its pod mounts for writing is read-only.",
     remediation="Read the kernel log of its node: a full pool or a disk error makes a volume read-only.",
-    failing="The kernel has remounted it after an I/O error.",
+    failing="The kernel has remounted the volume after an I/O error.",
     harmless="The pod asks for `readOnly`.",
 )
 
@@ -71,7 +71,7 @@ _ESCAPED = re.compile(r"\\([0-7]{3})")
 
 @dataclass(frozen=True, slots=True)
 class Mount:
-    """A claim in a running container, as the pod asks for it."""
+    """A PVC mount of a running container, as declared in the pod spec."""
 
     claim: Ref
     pod: Ref
@@ -83,7 +83,7 @@ class Mount:
 
 @dataclass(frozen=True, slots=True)
 class Mounted:
-    """The same, as the kernel has it.
+    """A PVC mount as the kernel reports it.
 
     root: the folder of the file system that is mounted. options: of the mount and of the file system.
     statfs: "ok", or the error.
@@ -96,7 +96,7 @@ class Mounted:
 
 
 def declared(api: Api) -> dict[str, list[Mount]]:
-    """Return the mounts of claims in all running containers, by node."""
+    """Return the PVC mounts in all running containers, by node."""
     objects = snapshots.take(api, "Pod", "PersistentVolumeClaim", "PersistentVolume")
     found = defaultdict[str, list[Mount]](list)
     for pod in running_pods(objects):
@@ -130,7 +130,7 @@ def declared(api: Api) -> dict[str, list[Mount]]:
 
 
 def _is_read_only(objects: Objects, claim: JsonObject) -> bool:
-    """Whether a claim, or its volume, is meant only to be read."""
+    """Whether a PVC, or its volume, is meant only to be read."""
     volume = part(objects.get(Ref("PersistentVolume", "", part(claim, "spec").get("volumeName", ""))), "spec")
     return (
         part(claim, "spec").get("accessModes") == ["ReadOnlyMany"]
@@ -148,7 +148,7 @@ def observed(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
     done = node.run(("/bin/sh", "-c", _SCRIPT, "sh", *words), timeout=30.0 + _STATFS_SECONDS * len(mounts))
     answers = re.split(r"^container\n", done.stdout, flags=re.MULTILINE)[1:]
     if done.returncode or len(answers) != len(mounts):
-        raise CannotObserve("the mounts of claims", node.name, done.stderr.strip() or "not each was read")
+        raise CannotObserve("the PVC mounts", node.name, done.stderr.strip() or "some mounts could not be read")
     return [found for mount, answer in zip(mounts, answers, strict=True) if (found := parsed(mount, answer))]
 
 
@@ -169,15 +169,15 @@ def _unescaped(field: str) -> str:
 
 
 def findings(mounted: Sequence[Mounted]) -> Iterator[Finding]:
-    """Yield the claims whose containers write somewhere else, or cannot write."""
+    """Yield the PVCs whose containers write somewhere else, or cannot write."""
     for found in mounted:
         mount = found.mount
         where = f"{mount.path} in the container {mount.container} of {mount.pod}"
-        save_first = f"Copy what it has written out of {mount.pod} first; then restart it."
+        save_first = f"Copy the container's data out of {mount.pod} first, then restart the pod."
         if _FOLDER_OF_THE_KUBELET.search(found.root):
-            message = f"{where} is a bare folder of the node, and not the volume; its files end with the pod"
+            message = f"{where} is a plain node directory, not the volume; its files will be lost with the pod"
             yield Finding.of(
-                VOLUME_NOT_MOUNTED, mount.claim, message, f"it is {found.root}", remediation=save_first
+                VOLUME_NOT_MOUNTED, mount.claim, message, f"the directory is {found.root}", remediation=save_first
             )
         elif found.root.endswith("//deleted"):
             message = f"the folder behind {where} was deleted"

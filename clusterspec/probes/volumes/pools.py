@@ -1,4 +1,4 @@
-"""The pools behind thin volumes. A volume has room by its own file system until its pool is full."""
+"""Usage of thin-provisioned pools. A volume can report free space even when its pool is full."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.probes.vantage import Vantage
 
 STORAGE_POOL_NEARLY_FULL = Rule(
     "StoragePoolNearlyFull",
-    summary="A thin pool of LVM or a disk of Longhorn is used to 90 %, or will be full soon.",
+    summary="An LVM thin pool or a Longhorn disk is 90% full, or will be full soon.",
     remediation="Extend the pool, or delete snapshots.",
     failing="The volumes are half empty, and their pool is at 95 %.",
     harmless="The volumes together are larger than their pool, which is half empty.",
@@ -39,7 +39,7 @@ def of_lvm(node: Vantage, name: str) -> list[Level]:
     for line in done.stdout.splitlines():
         if line.strip() and not _STATUS.match(line):
             raise CannotObserve(
-                "the thin pools", node.name, f"dmsetup printed {line[:80]!r}, which is no status"
+                "the thin pools", node.name, f"dmsetup printed {line[:80]!r}, which is not a pool status"
             )
     return list(of_status(name, done.stdout))
 
@@ -49,7 +49,7 @@ def of_status(node: str, status: str) -> Iterator[Level]:
     for pool, sectors, metadata_used, metadata, used, blocks in _STATUS.findall(status):
         if not blocks:
             raise CannotObserve(f"the thin pool {pool}", node, "the kernel says that it has failed")
-        size, advice = int(sectors) * _SECTOR_BYTES, "Extend the pool by `lvextend`."
+        size, advice = int(sectors) * _SECTOR_BYTES, "Extend the pool with `lvextend`."
         yield Level(
             Ref("Node", "", node),
             f"thin pool {pool}",
@@ -59,7 +59,7 @@ def of_status(node: str, status: str) -> Iterator[Level]:
             advice,
             BYTES,
         )
-        advice = "Extend it by `lvextend --poolmetadatasize`."
+        advice = "Extend the pool's metadata with `lvextend --poolmetadatasize`."
         yield Level(
             Ref("Node", "", node),
             f"metadata of {pool}",

@@ -1,4 +1,4 @@
-"""The workloads that do not run, as the record of a run has them. `health` finds them, and their reasons."""
+"""Unavailable workloads, in the form stored in a run record. The `health` package detects them."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ class Unhealthy:
 
 @dataclass(frozen=True, slots=True)
 class Availability:
-    """objects: how many workloads and pods were looked at; not compared."""
+    """The result of an availability check. objects: the number of workloads and pods checked; not compared."""
 
     objects: int = field(compare=False)
     unavailable: tuple[Unhealthy, ...] = ()

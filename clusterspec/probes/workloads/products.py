@@ -36,12 +36,12 @@ IMAGES = {
 _GRAPHICS = re.compile(r"^/dev/dri\b|^(nvidia|amd)\.com/gpu|^gpu\.intel\.com/|/dri$")
 """The host's path, or the resource of a device plugin."""
 _WEB = ("http", "web", "webui", "main")
-"""The usual names of a container's port for its pages."""
+"""Common names of a container's web UI port."""
 
 
 @dataclass(frozen=True, slots=True)
 class Container:
-    """port: the one that is named as that of its pages, if any. routes: it may change the pod's network."""
+    """A container. port: its web UI port, if named. routes: it is privileged or has NET_ADMIN."""
 
     name: str
     image: str
@@ -49,7 +49,7 @@ class Container:
     routes: bool = False
 
     def runs(self, product: str) -> bool:
-        """Whether it is of a product in `IMAGES`."""
+        """Whether the container runs this product from `IMAGES`."""
         return _is_of(self.image, product)
 
 
@@ -78,7 +78,7 @@ class Running:
 
 
 def ready_pods(api: Api, product: str) -> tuple[Running, ...]:
-    """Return the ready pods of a product in `IMAGES`, in two lists. Raises CannotObserve."""
+    """Return the ready pods of a product in `IMAGES`, using two list requests. Raises CannotObserve."""
     exports = {
         f"claim {claim.get('namespace')}/{claim.get('name')}": _export(part(each, "spec"))
         for each in api.list("the PersistentVolumes", "/api/v1/persistentvolumes")

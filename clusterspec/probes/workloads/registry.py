@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 _OK = 200
 _PAGE, _PAGES = 100, 1000
-"""Harbor's largest page, and how many are read."""
+"""Harbor's maximum page size, and the maximum number of pages to read."""
 
 
 def images(

@@ -73,7 +73,7 @@ class Waiting:
 
 @dataclass(frozen=True, slots=True)
 class Container:
-    """A container or init container of a pod. last: its previous end, as "Error (1)", or ""."""
+    """A container or init container of a pod. last: its last termination, as "Error (1)", or ""."""
 
     namespace: str
     pod: str
@@ -83,7 +83,7 @@ class Container:
 
     @property
     def out_of_memory(self) -> bool:
-        """Whether the kernel ended it at its memory limit."""
+        """Whether the container was last terminated by the OOM killer."""
         return self.last.startswith("OOMKilled")
 
     def __str__(self) -> str:

@@ -1,4 +1,4 @@
-"""What stops the next rollout, drain or request: unfinished workloads, refused pods, strict budgets, dead APIs."""
+"""Blockers of rollouts, drains and requests: stuck workloads, rejected pods, strict PDBs and dead APIs."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ class NextPod:
 
 @dataclass(frozen=True, slots=True)
 class Budget:
-    """A PodDisruptionBudget. pods: that it selects; needed: of these, must be healthy."""
+    """A PodDisruptionBudget. pods: the number it selects. needed: the number that must stay healthy."""
 
     namespace: str
     name: str
@@ -132,7 +132,7 @@ def budgets(api: Api, selector: str = "") -> tuple[Budget, ...]:
 
 
 def budget_of(item: JsonObject) -> Budget:
-    """Return that of a PodDisruptionBudget."""
+    """Parse a PodDisruptionBudget."""
     metadata, status = part(item, "metadata"), part(item, "status")
     return Budget(
         metadata["namespace"],
@@ -155,7 +155,7 @@ def _workloads(api: Api, selector: str) -> Iterable[tuple[str, JsonObject]]:
 
 
 def rollout_of(kind: str, item: JsonObject) -> Rollout:
-    """Return that of a Deployment, a DaemonSet or a StatefulSet."""
+    """Parse a Deployment, a DaemonSet or a StatefulSet."""
     metadata, status = part(item, "metadata"), RolloutStatus(kind, item)
     return Rollout(
         kind, metadata["namespace"], metadata["name"], status.desired, status.old, status.is_paused
@@ -166,9 +166,9 @@ def _next_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     metadata, template = part(item, "metadata"), part(item, "spec", "template")
     what = f"{kind} {metadata['namespace']}/{metadata['name']}"
     claims = [part(one, "metadata")["name"] for one in parts(item, "spec", "volumeClaimTemplates")]
-    # The controller lets a claim replace the template's volume of the same name.
+    # The controller lets a PVC replace the template's volume of the same name.
     kept = (volume for volume in parts(template, "spec", "volumes") if volume.get("name") not in claims)
-    # Only a claim can be a raw block device. Admission does not ask whether it exists.
+    # Only a PVC can be a raw block device. Admission does not ask whether it exists.
     ordinal = part(item, "spec", "ordinals").get("start", 0)
     claimed = (
         {"name": name, "persistentVolumeClaim": {"claimName": f"{name}-{metadata['name']}-{ordinal}"}}
@@ -207,5 +207,5 @@ def _api_service(item: JsonObject) -> ApiService:
         part(item, "metadata")["name"],
         f"{service.get('namespace', '')}/{service.get('name', '')}",
         state.get("status") == "True",
-        str(state.get("reason") or "no condition Available"),
+        str(state.get("reason") or "no Available condition"),
     )
