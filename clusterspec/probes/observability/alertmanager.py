@@ -89,7 +89,9 @@ def not_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iter
     ):
         return
     if any(rule["name"] == name for group in rules.groups(prometheus) for rule in parts(group, "rules")):
-        yield Finding.of(NOT_FIRING, Ref("Alert", "", name), f"the alert does not fire{_format_labels(labels)}")
+        yield Finding.of(
+            NOT_FIRING, Ref("Alert", "", name), f"the alert does not fire{_format_labels(labels)}"
+        )
     else:
         yield _report_missing_rule(name)
 

@@ -91,7 +91,9 @@ class Followed:
         counters = sent(self.alertmanagers())
         if not any(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
             self.before = counters
-            yield Finding.of(NOT_RESOLVED, Ref("Alert", "", self.name), "the alert still fires although its cause is gone")
+            yield Finding.of(
+                NOT_RESOLVED, Ref("Alert", "", self.name), "the alert still fires although its cause is gone"
+            )
 
     def undelivered(self, state: str) -> Iterable[Finding]:
         """Return why the receiver was not told that it is "firing" or "resolved"."""

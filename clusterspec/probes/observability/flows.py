@@ -200,7 +200,8 @@ def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> It
         change = flow.ran_away(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
         if change and rates(now, 2 * _STILL_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
             sends = (
-                f"Alertmanager sends {change.present * 3600:.0f} notifications an hour by {integration} {change.since}"
+                f"Alertmanager sends {change.present * 3600:.0f} notifications an hour by {integration} "
+                f"{change.since}"
             )
             message = f"{sends}; the previous peak was {change.usual * 3600:.0f}"
             yield Finding.of(

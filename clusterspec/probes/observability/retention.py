@@ -119,7 +119,10 @@ def _report_lost_data(server: Server, what: str, age: float, now: float) -> Find
     return Finding.of(
         HISTORY_LOST,
         server.object,
-        f"the store has no {what} from the day that ended {span(age)} ago; it was installed {span(now - server.created)} ago",
+        (
+            f"the store has no {what} from the day that ended {span(age)} ago; it was installed "
+            f"{span(now - server.created)} ago"
+        ),
     )
 
 
@@ -193,12 +196,13 @@ def cramped(usage: Usage, promised: float) -> Iterator[Finding]:
         yield Finding.of(NO_ROOM, usage.object, message, remediation="Raise its size limit, or collect less.")
     elif usage.volume is not None and usage.kept is None and usage.limit is None and grows_to > usage.volume:
         left = span((usage.volume - usage.held) / usage.growth)
-        message = (
-            f"the store deletes nothing, holds {size(usage.held)} of {size(usage.volume)}, and is full in {left}"
-        )
+        message = f"the store deletes nothing, holds {size(usage.held)} of {size(usage.volume)}, and is full in {left}"
         yield Finding.of(NO_ROOM, usage.object, message)
     elif usage.volume is not None and min(grows_to, usage.limit or grows_to) > usage.volume:
-        message = f"the store will grow to {size(min(grows_to, usage.limit or grows_to))}, but has room for only {size(usage.volume)}"
+        message = (
+            f"the store will grow to {size(min(grows_to, usage.limit or grows_to))}, but has room for only "
+            f"{size(usage.volume)}"
+        )
         yield Finding.of(NO_ROOM, usage.object, message)
 
 

@@ -85,8 +85,8 @@ class Search:
     found: tuple[Literal, ...] = ()
 
     def __str__(self) -> str:
-        found = "; ".join(map(str, self.found)) or "none found"
-        return f"{self.values} values of Secrets in {self.objects} objects: {found}"
+        summary = "; ".join(map(str, self.found)) or "none found"
+        return f"{self.values} values of Secrets in {self.objects} objects: {summary}"
 
 
 def of_secrets(api: Api) -> Search:
@@ -96,17 +96,21 @@ def of_secrets(api: Api) -> Search:
         CannotObserve: also if no Secret has a value to search for.
 
     """
-    needles = dict(each for secret in api.list("the Secrets", "/api/v1/secrets") for each in _needles(secret))
+    needles = dict(
+        needle
+        for secret in api.list("the Secrets", "/api/v1/secrets")
+        for needle in _list_search_values(secret)
+    )
     if not needles:
-        what, why = "secrets in plain text", "no Secret has a value to search for"
-        raise CannotObserve(what, api.vantage.name, why)
-    count, found, index = 0, set[Literal](), _Index(needles)
+        what, reason = "secrets in plain text", "no Secret has a value to search for"
+        raise CannotObserve(what, api.vantage.name, reason)
+    count, literals, index = 0, set[Literal](), _Index(needles)
     for kind, item in objects.items(api):
         kept = _KEPT if kind == "secrets" else frozenset[str]()
         seen = {key: value for key, value in item.items() if key not in kept}
-        found.update(_holding(kind, seen, needles, index))
+        literals.update(_find_literals(kind, seen, needles, index))
         count += 1
-    return Search(len(set(needles.values())), count, tuple(sorted(found)))
+    return Search(len(set(needles.values())), count, tuple(sorted(literals)))
 
 
 def of_environments(api: Api) -> Search:
@@ -116,24 +120,24 @@ def of_environments(api: Api) -> Search:
         CannotObserve: also if there is no workload.
 
     """
-    found: set[Literal] = set()
+    literals: set[Literal] = set()
     variables = count = 0
     for kind, item in objects.items(api, _TEMPLATES):
         count += 1
         template = part(item, *_TEMPLATES[kind])
         for container in (*parts(template, "initContainers"), *parts(template, "containers")):
             for variable in parts(container, "env"):
-                variables += _is_secret_by(str(variable.get("name")))
+                variables += _is_secret_name(str(variable.get("name")))
                 if _is_literal(variable):
-                    found.add(
+                    literals.add(
                         Literal(
-                            f"{_name(kind, item)}: {container.get('name')}",
+                            f"{_format_name(kind, item)}: {container.get('name')}",
                             f"{variable['name']} as a literal",
                         )
                     )
     if not count:
         raise CannotObserve("secrets in environments", api.vantage.name, "there is no workload")
-    return Search(variables, count, tuple(sorted(found)))
+    return Search(variables, count, tuple(sorted(literals)))
 
 
 def _words(name: str) -> str:
@@ -141,7 +145,7 @@ def _words(name: str) -> str:
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|[^\w]", "_", name).upper()
 
 
-def _is_secret_by(name: str) -> bool:
+def _is_secret_name(name: str) -> bool:
     words = _words(name)
     return bool(_PASSWORD_NAMES.search(words) or _SECRET_NAMES.search(words)) and not _NOT_VALUES.search(
         words
@@ -150,14 +154,14 @@ def _is_secret_by(name: str) -> bool:
 
 def _is_literal(variable: Mapping[str, Any]) -> bool:
     name, value = str(variable.get("name")), str(variable.get("value") or "")
-    if not _is_secret_by(name):
+    if not _is_secret_name(name):
         return holds_secret(value)
     # A password may consist of digits; a token of a few digits is a number of tokens.
     digits = value.isdecimal() and _PASSWORD_NAMES.search(_words(name))
     return bool(digits) or holds_secret(value) or not INNOCENT.fullmatch(value)
 
 
-def _needles(secret: JsonObject) -> Iterator[tuple[str, str]]:
+def _list_search_values(secret: JsonObject) -> Iterator[tuple[str, str]]:
     """Yield each value to search for, with its key and Secret."""
     metadata = part(secret, "metadata")
     for key, encoded in part(secret, "data").items():
@@ -167,16 +171,16 @@ def _needles(secret: JsonObject) -> Iterator[tuple[str, str]]:
             value = base64.b64decode(str(encoded)).decode()
         except (binascii.Error, UnicodeDecodeError):
             continue  # binary values do not occur in texts
-        whose = f"{key} of Secret {metadata.get('namespace')}/{metadata.get('name')}"
-        inside = captured(IN_URL, value)
-        if inside or not (_PUBLIC_KEYS.search(key) or value.startswith(_PUBLIC_VALUES)):
-            inside.append(value)
-        for each in inside:
+        origin = f"{key} of Secret {metadata.get('namespace')}/{metadata.get('name')}"
+        candidates = captured(IN_URL, value)
+        if candidates or not (_PUBLIC_KEYS.search(key) or value.startswith(_PUBLIC_VALUES)):
+            candidates.append(value)
+        for candidate in candidates:
             # A copy of a value with several lines may be indented: its longest line identifies it.
-            line = max(each.split("\n"), key=len).strip()
+            line = max(candidate.split("\n"), key=len).strip()
             if len(line) >= SHORTEST:
-                yield line, whose
-                yield base64.b64encode(each.encode()).decode().rstrip("="), whose
+                yield line, origin
+                yield base64.b64encode(candidate.encode()).decode().rstrip("="), origin
 
 
 class _Index:
@@ -202,27 +206,29 @@ class _Index:
         return {value for value in possible if value in text}
 
 
-def _holding(kind: str, item: JsonObject, needles: Mapping[str, str], index: _Index) -> Iterator[Literal]:
+def _find_literals(
+    kind: str, item: JsonObject, needles: Mapping[str, str], index: _Index
+) -> Iterator[Literal]:
     metadata = {key: value for key, value in part(item, "metadata").items() if key != "managedFields"}
-    texts = list(_texts({**item, "metadata": metadata}, ""))
+    texts = list(_walk_strings({**item, "metadata": metadata}, ""))
     whole = "\n".join(text for _path, text in texts)
     for needle in index.within(whole):
         paths = [path for path, text in texts if needle in text] or ["?"]
-        yield Literal(f"{_name(kind, item)}: {paths[0]}", needles[needle])
+        yield Literal(f"{_format_name(kind, item)}: {paths[0]}", needles[needle])
 
 
-def _name(kind: str, item: JsonObject) -> str:
+def _format_name(kind: str, item: JsonObject) -> str:
     metadata = part(item, "metadata")
     namespace = metadata.get("namespace")
     return f"{kind} {namespace + '/' if namespace else ''}{metadata.get('name')}"
 
 
-def _texts(value: Any, path: str) -> Iterator[tuple[str, str]]:
+def _walk_strings(value: Any, path: str) -> Iterator[tuple[str, str]]:
     if isinstance(value, str):
         yield path, value
     elif isinstance(value, dict):
         for key, inner in cast("dict[str, Any]", value).items():
-            yield from _texts(inner, f"{path}.{key}" if path else key)
+            yield from _walk_strings(inner, f"{path}.{key}" if path else key)
     elif isinstance(value, list):
         for number, inner in enumerate(cast("list[Any]", value)):
-            yield from _texts(inner, f"{path}[{number}]")
+            yield from _walk_strings(inner, f"{path}[{number}]")

@@ -22,21 +22,25 @@ def text(name: str, command: Sequence[str]) -> str:
 
     """
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             command, stdin=subprocess.DEVNULL, capture_output=True, timeout=SECONDS, check=False
         )
-        if done.returncode == 0 and len(done.stdout) <= userfiles.LARGEST:
-            value = userfiles.decoded(done.stdout).rstrip("\n")
+        if process.returncode == 0 and len(process.stdout) <= userfiles.LARGEST:
+            value = userfiles.decoded(process.stdout).rstrip("\n")
             sent.announce(name, value)
             return value
-        why = f"exited with code {done.returncode}" if done.returncode else "printed too much for a secret"
+        reason = (
+            f"exited with code {process.returncode}"
+            if process.returncode
+            else "printed too much for a secret"
+        )
     except subprocess.TimeoutExpired:
-        why = f"did not finish within {SECONDS} s"
+        reason = f"did not finish within {SECONDS} s"
     except OSError as error:
-        why = f"cannot start: {error.strerror}"
+        reason = f"cannot start: {error.strerror}"
     except ValueError:
-        why = "printed no text"
-    raise CannotObserve(f"the credential {name}", "this machine", f"`{command[0]}` {why}")
+        reason = "printed no text"
+    raise CannotObserve(f"the credential {name}", "this machine", f"`{command[0]}` {reason}")
 
 
 def content(value: str) -> bytes:

@@ -76,8 +76,8 @@ def sealed_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[S
     """Return the SealedSecrets of a namespace ("": of all), sorted; `selector` is a label selector."""
     path = f"{GROUP}/namespaces/{namespace}/sealedsecrets" if namespace else f"{GROUP}/sealedsecrets"
     what = f"the SealedSecrets of {namespace or 'all namespaces'}"
-    found = map(_sealed_secret, api.list(what, path, labelSelector=selector))
-    return tuple(sorted(found, key=lambda one: (one.namespace, one.name)))
+    resources = map(_parse_sealed_secret, api.list(what, path, labelSelector=selector))
+    return tuple(sorted(resources, key=lambda secret: (secret.namespace, secret.name)))
 
 
 def keys(api: Api, namespace: str) -> tuple[Key, ...]:
@@ -88,8 +88,8 @@ def keys(api: Api, namespace: str) -> tuple[Key, ...]:
 
     """
     what = f"the sealing keys in {namespace}"
-    found = api.list(what, f"/api/v1/namespaces/{namespace}/secrets", labelSelector=_KEYS)
-    return tuple(sorted(map(_key, found), key=lambda one: (one.certificate.not_before, one.name)))
+    key_secrets = api.list(what, f"/api/v1/namespaces/{namespace}/secrets", labelSelector=_KEYS)
+    return tuple(sorted(map(_parse_key, key_secrets), key=lambda key: (key.certificate.not_before, key.name)))
 
 
 def served(api: Api, namespace: str, service: str = CONTROLLER) -> Certificate:
@@ -100,16 +100,16 @@ def served(api: Api, namespace: str, service: str = CONTROLLER) -> Certificate:
 
     """
     what = "the certificate that the sealed-secrets controller serves"
-    found = kubeobjects.service(api, namespace, service)
-    if found is None or not found.ports:
+    controller = kubeobjects.service(api, namespace, service)
+    if controller is None or not controller.ports:
         raise CannotObserve(what, api.vantage.name, f"there is no Service {namespace}/{service} with a port")
-    port = found.ports[0].name or found.ports[0].port
+    port = controller.ports[0].name or controller.ports[0].port
     path = f"/api/v1/namespaces/{namespace}/services/http:{service}:{port}/proxy/v1/cert.pem"
     reply = api.request("GET", path, what=what)
     data = getattr(reply, "data", None)
     if not isinstance(data, bytes) or not data.startswith(b"-----BEGIN CERTIFICATE"):
-        said = data[:200].decode(errors="replace") if isinstance(data, bytes) else str(reply)
-        raise CannotObserve(what, api.vantage.name, said)
+        detail = data[:200].decode(errors="replace") if isinstance(data, bytes) else str(reply)
+        raise CannotObserve(what, api.vantage.name, detail)
     return certificates.read(data, what)
 
 
@@ -154,10 +154,10 @@ def unsealed(api: Api, key: bytes, selector: str = "") -> Mapping[str, Mapping[s
 
 def _scope(item: JsonObject) -> str:
     """Return what a value is bound to: nothing, its namespace, or its namespace and name."""
-    metadata, notes = item["metadata"], part(item, "metadata", "annotations")
-    if notes.get(f"{_SCOPE}cluster-wide") == "true":
+    metadata, annotations = item["metadata"], part(item, "metadata", "annotations")
+    if annotations.get(f"{_SCOPE}cluster-wide") == "true":
         return ""
-    wide = notes.get(f"{_SCOPE}namespace-wide") == "true"
+    wide = annotations.get(f"{_SCOPE}namespace-wide") == "true"
     return str(metadata["namespace"]) + ("" if wide else f"/{metadata['name']}")
 
 
@@ -176,9 +176,12 @@ def _padding(scope: str) -> padding.OAEP:
     return padding.OAEP(padding.MGF1(sha256), sha256, label=scope.encode())
 
 
-def _sealed_secret(item: JsonObject) -> SealedSecret:
+def _parse_sealed_secret(item: JsonObject) -> SealedSecret:
     metadata = part(item, "metadata")
-    synced = next((one for one in parts(item, "status", "conditions") if one.get("type") == "Synced"), None)
+    synced = next(
+        (condition for condition in parts(item, "status", "conditions") if condition.get("type") == "Synced"),
+        None,
+    )
     current = part(item, "status").get("observedGeneration", 0) >= metadata.get("generation", 0)
     reason = "no Synced condition" if synced is None else str(synced.get("message") or "")
     if synced is not None and not current:
@@ -193,7 +196,7 @@ def _sealed_secret(item: JsonObject) -> SealedSecret:
     )
 
 
-def _key(item: JsonObject) -> Key:
+def _parse_key(item: JsonObject) -> Key:
     metadata, data = part(item, "metadata"), part(item, "data")
     origin = f"the Secret {metadata.get('namespace', '')}/{metadata['name']}"
     pair = [b64decode(data.get(key) or "") for key in ("tls.crt", "tls.key")]

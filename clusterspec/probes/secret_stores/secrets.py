@@ -34,8 +34,10 @@ class SecretDigests:
 
     def __str__(self) -> str:
         empty = [key for key, value in self.digests.items() if not value]
-        why = f", of which empty: {', '.join(empty)}" if empty else ""
-        return f"Secret {self.namespace}/{self.name} with {', '.join(sorted(self.digests)) or 'nothing'}{why}"
+        suffix = f", of which empty: {', '.join(empty)}" if empty else ""
+        return (
+            f"Secret {self.namespace}/{self.name} with {', '.join(sorted(self.digests)) or 'nothing'}{suffix}"
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,31 +66,31 @@ class Consumer:
 
     def only(self, secrets: Container[tuple[str, str]]) -> Consumer:
         """Return a copy restricted to these Secrets, given as (namespace, name)."""
-        kept = frozenset(one for one in self.secrets if (self.namespace, one) in secrets)
+        kept = frozenset(secret for secret in self.secrets if (self.namespace, secret) in secrets)
         return replace(self, secrets=kept, not_reloaded=self.not_reloaded & kept)
 
     def __str__(self) -> str:
-        why = (
+        suffix = (
             f", not annotated for Reloader: {', '.join(sorted(self.not_reloaded))}"
             if self.not_reloaded
             else ""
         )
-        return f"{self.kind} {self.namespace}/{self.name} with {', '.join(sorted(self.secrets))}{why}"
+        return f"{self.kind} {self.namespace}/{self.name} with {', '.join(sorted(self.secrets))}{suffix}"
 
 
 def read(api: Api, namespace: str, name: str) -> SecretDigests | None:
     """Return a Secret; None if it does not exist."""
     path = f"/api/v1/namespaces/{namespace}/secrets/{name}"
-    found = api.get(f"the Secret {namespace}/{name}", path, optional=True)
-    return None if found is None else _secret(found)
+    secret = api.get(f"the Secret {namespace}/{name}", path, optional=True)
+    return None if secret is None else _parse_secret(secret)
 
 
 def read_all(api: Api, namespace: str = "", selector: str = "") -> tuple[SecretDigests, ...]:
     """Return the Secrets of a namespace ("": of all), sorted; `selector` is a label selector."""
     path = f"/api/v1/namespaces/{namespace}/secrets" if namespace else "/api/v1/secrets"
     what = f"the Secrets of {namespace or 'all namespaces'}"
-    found = map(_secret, api.list(what, path, labelSelector=selector))
-    return tuple(sorted(found, key=lambda one: (one.namespace, one.name)))
+    secrets = map(_parse_secret, api.list(what, path, labelSelector=selector))
+    return tuple(sorted(secrets, key=lambda secret: (secret.namespace, secret.name)))
 
 
 def keys(api: Api) -> Mapping[tuple[str, str], frozenset[str]]:
@@ -97,13 +99,13 @@ def keys(api: Api) -> Mapping[tuple[str, str], frozenset[str]]:
     The keys are those in the record of which client wrote which field (managedFields).
     """
     return {
-        (one["metadata"]["namespace"], one["metadata"]["name"]): frozenset(
+        (secret["metadata"]["namespace"], secret["metadata"]["name"]): frozenset(
             key.removeprefix("f:")
-            for writer in parts(one, "metadata", "managedFields")
+            for writer in parts(secret, "metadata", "managedFields")
             for key in part(writer, "fieldsV1", "f:data")
             if key.startswith("f:")
         )
-        for one in api.list("the names of the Secrets", "/api/v1/secrets", metadata=True)
+        for secret in api.list("the names of the Secrets", "/api/v1/secrets", metadata=True)
     }
 
 
@@ -112,13 +114,15 @@ def uses(api: Api) -> tuple[SecretUse, ...]:
 
     The kubelet updates the files of a volume, but a program may read them only at its start.
     """
-    found: list[SecretUse] = []
+    secret_uses: list[SecretUse] = []
     for item in api.list("the pods of all namespaces", "/api/v1/pods"):
         if part(item, "status").get("phase") == "Running":
-            metadata, started = part(item, "metadata"), _started(item)
+            metadata, started = part(item, "metadata"), _get_start_time(item)
             used = sorted(secrets_of(part(item, "spec"), optional=True))
-            found += [SecretUse(metadata["namespace"], metadata["name"], secret, started) for secret in used]
-    return tuple(found)
+            secret_uses += [
+                SecretUse(metadata["namespace"], metadata["name"], secret, started) for secret in used
+            ]
+    return tuple(secret_uses)
 
 
 def consumers(api: Api) -> tuple[Consumer, ...]:
@@ -126,36 +130,37 @@ def consumers(api: Api) -> tuple[Consumer, ...]:
 
     Reloader reads its annotations from the workload and from its pod template.
     """
-    found: list[Consumer] = []
+    workloads: list[Consumer] = []
     for kind in ("Deployment", "StatefulSet", "DaemonSet"):
         for item in api.list(f"the {kind}s", f"/apis/apps/v1/{kind.lower()}s"):
             metadata, template = part(item, "metadata"), part(item, "spec", "template")
             used = secrets_of(part(template, "spec"), optional=True)
             if used and part(item, "spec").get("replicas") != 0:
-                notes = {**part(metadata, "annotations"), **part(template, "metadata", "annotations")}
-                not_reloaded = frozenset(one for one in used if not _is_reloaded(notes, one))
+                annotations = {**part(metadata, "annotations"), **part(template, "metadata", "annotations")}
+                not_reloaded = frozenset(secret for secret in used if not _is_reloaded(annotations, secret))
                 place = metadata["namespace"], metadata["name"]
-                found.append(Consumer(kind, *place, frozenset(used), not_reloaded))
-    return tuple(sorted(found, key=lambda one: (one.namespace, one.kind, one.name)))
+                workloads.append(Consumer(kind, *place, frozenset(used), not_reloaded))
+    return tuple(sorted(workloads, key=lambda consumer: (consumer.namespace, consumer.kind, consumer.name)))
 
 
 def _is_reloaded(annotations: Mapping[str, str], secret: str) -> bool:
-    named = {one.strip() for one in annotations.get(f"secret.{_RELOADER}/reload", "").split(",")}
+    named = {name.strip() for name in annotations.get(f"secret.{_RELOADER}/reload", "").split(",")}
     return secret in named or any(
-        annotations.get(one) == "true" for one in (f"{_RELOADER}/auto", f"secret.{_RELOADER}/auto")
+        annotations.get(key) == "true" for key in (f"{_RELOADER}/auto", f"secret.{_RELOADER}/auto")
     )
 
 
-def _started(pod: JsonObject) -> datetime | None:
+def _get_start_time(pod: JsonObject) -> datetime | None:
     """Return when the oldest running container was started: its environment is from then."""
     running = [
-        part(one, "state", "running").get("startedAt") for one in parts(pod, "status", "containerStatuses")
+        part(status, "state", "running").get("startedAt")
+        for status in parts(pod, "status", "containerStatuses")
     ]
-    moments = sorted(datetime.fromisoformat(one) for one in running if one)
-    return moments[0] if moments else None
+    start_times = sorted(datetime.fromisoformat(timestamp) for timestamp in running if timestamp)
+    return start_times[0] if start_times else None
 
 
-def _secret(item: JsonObject) -> SecretDigests:
+def _parse_secret(item: JsonObject) -> SecretDigests:
     metadata = part(item, "metadata")
     owners = parts(metadata, "ownerReferences")
     created = metadata.get("creationTimestamp")

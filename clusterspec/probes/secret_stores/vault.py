@@ -156,7 +156,7 @@ def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
         try:
             reply = call(api)
         except _errors.VaultError as error:
-            refused = VaultRefused(_STATUS.get(type(error), 0), _reason(text := str(error.text or "")))
+            refused = VaultRefused(_STATUS.get(type(error), 0), _format_errors(text := str(error.text or "")))
             # Vault's errors are JSON; a proxy's 404 is no missing secret.
             return Malformed(str(refused)) if parsed(text.encode()) is None else refused
         except (requests.RequestException, OSError) as error:
@@ -171,29 +171,29 @@ def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
     return reply
 
 
-def _reason(text: str) -> str:
+def _format_errors(text: str) -> str:
     """Return the list "errors" of a response as text."""
-    said = ", ".join(map(str, (parsed(text.encode()) or {}).get("errors") or ())) or text
-    return " ".join(said[:300].split()) or "no reason given"
+    message = ", ".join(map(str, (parsed(text.encode()) or {}).get("errors") or ())) or text
+    return " ".join(message[:300].split()) or "no reason given"
 
 
 def member(client: VaultClient, name: str) -> Member | NetworkFailure:
     """Return the state that a server reports. Needs no token and no other server."""
-    health = _json(client, lambda api: api.sys.read_health_status(method="GET"))
+    health = _request_json(client, lambda api: api.sys.read_health_status(method="GET"))
     if isinstance(health, NetworkFailure):
         return health
     if "sealed" not in health:
         return Malformed(f"not a Vault health response: {str(health)[:200]}")
-    state, version = _state(health), str(health.get("version", ""))
+    state, version = _parse_state(health), str(health.get("version", ""))
     if state is not State.ACTIVE:
         return Member(name, state, version)
-    leader = _json(client, lambda api: api.sys.read_leader_status())
+    leader = _request_json(client, lambda api: api.sys.read_leader_status())
     if isinstance(leader, NetworkFailure):
         return leader
-    return Member(name, state, version, _moment(leader.get("active_time")))
+    return Member(name, state, version, _parse_time(leader.get("active_time")))
 
 
-def _state(health: JsonObject) -> State:
+def _parse_state(health: JsonObject) -> State:
     if not health.get("initialized"):
         return State.UNINITIALIZED
     if health["sealed"]:
@@ -203,25 +203,30 @@ def _state(health: JsonObject) -> State:
 
 def peers(client: VaultClient) -> tuple[Peer, ...] | NetworkFailure:
     """Return the Raft peers, sorted by id. Needs a token."""
-    data = _data(client, lambda api: api.sys.read_raft_config())
+    data = _request_data(client, lambda api: api.sys.read_raft_config())
     if isinstance(data, NetworkFailure):
         return data
-    found = (
-        Peer(str(one["node_id"]), str(one["address"]), bool(one.get("voter")), bool(one.get("leader")))
-        for one in parts(data, "config", "servers")
+    raft_peers = (
+        Peer(
+            str(server["node_id"]),
+            str(server["address"]),
+            bool(server.get("voter")),
+            bool(server.get("leader")),
+        )
+        for server in parts(data, "config", "servers")
     )
-    return tuple(sorted(found, key=lambda one: one.id))
+    return tuple(sorted(raft_peers, key=lambda peer: peer.id))
 
 
 def engines(client: VaultClient) -> Mapping[str, str] | NetworkFailure:
     """Return the secrets engines by path ("kv/": "kv version 2", "sys/": "system"). Needs a token."""
-    return _mounts(client, lambda api: api.sys.list_mounted_secrets_engines())
+    return _list_mounts(client, lambda api: api.sys.list_mounted_secrets_engines())
 
 
 def logins(client: VaultClient) -> Logins | NetworkFailure:
     """Return the enabled auth methods. Needs a token."""
-    found = _mounts(client, lambda api: api.sys.list_auth_methods())
-    return found if isinstance(found, NetworkFailure) else Logins(found)
+    methods = _list_mounts(client, lambda api: api.sys.list_auth_methods())
+    return methods if isinstance(methods, NetworkFailure) else Logins(methods)
 
 
 def accepts_role(client: VaultClient, kind: str, path: str, role: str) -> bool | NetworkFailure:
@@ -231,7 +236,7 @@ def accepts_role(client: VaultClient, kind: str, path: str, role: str) -> bool |
     where the auth method is not enabled, it answers only "permission denied".
     """
     mount = path.strip("/")
-    reply = _data(
+    reply = _request_data(
         client,
         (lambda api: api.auth.kubernetes.login(role, "no token", use_token=False, mount_point=mount))
         if kind == "kubernetes"
@@ -248,7 +253,7 @@ def read_secret(
     client: VaultClient, mount: str, path: str, version: int | None = None
 ) -> KvSecret | NetworkFailure | None:
     """Return the latest or another version of a secret; None if it does not exist or was deleted."""
-    data = _data(
+    data = _request_data(
         client,
         lambda api: api.secrets.kv.v2.read_secret_version(
             path, version=version, mount_point=mount.strip("/"), raise_on_deleted_version=True
@@ -258,54 +263,54 @@ def read_secret(
         return None
     if isinstance(data, NetworkFailure):
         return data
-    about = part(data, "metadata")
+    metadata = part(data, "metadata")
     values = {key: _digest(value) for key, value in part(data, "data").items()}
-    return KvSecret(int(about.get("version", 0)), values, _moment(about.get("created_time")))
+    return KvSecret(int(metadata.get("version", 0)), values, _parse_time(metadata.get("created_time")))
 
 
-def _mounts(client: VaultClient, call: Callable[[Any], Any]) -> Mapping[str, str] | NetworkFailure:
-    data = _data(client, call)
+def _list_mounts(client: VaultClient, call: Callable[[Any], Any]) -> Mapping[str, str] | NetworkFailure:
+    data = _request_data(client, call)
     if isinstance(data, NetworkFailure):
         return data
-    return {path: _described(one) for path, one in sorted(data.items())}
+    return {path: _describe_mount(mount) for path, mount in sorted(data.items())}
 
 
-def _described(mount: JsonObject) -> str:
+def _describe_mount(mount: JsonObject) -> str:
     version = part(mount, "options").get("version")
     return str(mount.get("type", "")) + (f" version {version}" if version else "")
 
 
-def _data(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
+def _request_data(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
     """Return what a response holds under "data"; every successful one has it."""
-    reply = _json(client, call)
+    reply = _request_json(client, call)
     if isinstance(reply, NetworkFailure):
         return reply
     return part(reply, "data") or Malformed(f"a response without data: {', '.join(reply) or 'nothing'}")
 
 
-def _json(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
+def _request_json(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
     """Return the JSON object of a response of any status; hvac parses only status 200."""
     reply = ask(client, call)
     if isinstance(reply, NetworkFailure):
         return reply
-    found = parsed(reply.content) if isinstance(reply, requests.Response) else reply
-    return cast("JsonObject", found) if isinstance(found, dict) else Malformed("not a JSON object")
+    body = parsed(reply.content) if isinstance(reply, requests.Response) else reply
+    return cast("JsonObject", body) if isinstance(body, dict) else Malformed("not a JSON object")
 
 
 def _digest(value: object) -> str:
     """Return the digest that a Secret with this value has; that of an empty one is ""."""
-    return (text := _text(value)) and digest(text)
+    return (text := _serialize_value(value)) and digest(text)
 
 
-def _text(value: object) -> str:
+def _serialize_value(value: object) -> str:
     """Return a value as External Secrets writes it into a Secret."""
     if value is None or isinstance(value, str):
         return value or ""
     # Go's json.Marshal sorts keys, and escapes what HTML or JavaScript would read.
     text = json.dumps(value, separators=(",", ":"), sort_keys=True, ensure_ascii=False)
-    return re.sub("[<>&\u2028\u2029]", lambda found: f"\\u{ord(found[0]):04x}", text)
+    return re.sub("[<>&\u2028\u2029]", lambda match: f"\\u{ord(match[0]):04x}", text)
 
 
-def _moment(text: str | None) -> datetime | None:
+def _parse_time(text: str | None) -> datetime | None:
     """Parse a time with nanoseconds; the year 0001 means never."""
     return datetime.fromisoformat(text) if text and not text.startswith("0001") else None

@@ -38,12 +38,12 @@ class Reader:
     def get(self, path: str) -> JsonObject:
         """Return the data of a path; empty if there is none, or if the path cannot be read at all."""
         reply = self.send("GET", path)
-        answer = parsed(reply.content)
-        if answer is not None and reply.status_code in {HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED}:
+        body = parsed(reply.content)
+        if body is not None and reply.status_code in {HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED}:
             return {}
-        if answer is None or reply.status_code != HTTPStatus.OK:
-            raise self.unseen(path, f"HTTP {reply.status_code}: {(answer or {}).get('errors', 'no JSON')}")
-        return part(answer, "data") if "data" in answer else answer
+        if body is None or reply.status_code != HTTPStatus.OK:
+            raise self.unseen(path, f"HTTP {reply.status_code}: {(body or {}).get('errors', 'no JSON')}")
+        return part(body, "data") if "data" in body else body
 
     def names(self, path: str) -> list[str]:
         """Return the names below a path; those of folders end with a slash."""
@@ -56,13 +56,13 @@ class Reader:
 
     def mounts(self, path: str) -> Mapping[str, JsonObject]:
         """Return "sys/mounts" or "sys/auth" by their paths, without the last slash."""
-        return {name.rstrip("/"): each for name, each in sorted(self.get(path).items())}
+        return {name.rstrip("/"): config for name, config in sorted(self.get(path).items())}
 
     def roles(self) -> Iterator[tuple[str, str, JsonObject]]:
         """Yield the auth method type, path and data of every role, user, group and certificate login."""
-        for mount, about in self.mounts("sys/auth").items():
-            for folder in _ROLES.get(about["type"], ("role",)):
-                yield from ((about["type"], *each) for each in self.each(f"auth/{mount}/{folder}"))
+        for mount, config in self.mounts("sys/auth").items():
+            for folder in _ROLES.get(config["type"], ("role",)):
+                yield from ((config["type"], *role) for role in self.each(f"auth/{mount}/{folder}"))
 
 
 _ROLES = {

@@ -85,7 +85,10 @@ _PARTS = {
     "routes": (ROUTE_LOST, "no Ingress or route has {} any longer"),
     "guards": (GUARD_LOST, "the annotation {}, which restricted access, was removed"),
     "claims": (CLAIM_LEFT, "the workload no longer mounts PVC {}, which holds its data"),
-    "tolerated": (TOLERATION_LOST, "the DaemonSet no longer tolerates the taint {}, so it does not run on those nodes"),
+    "tolerated": (
+        TOLERATION_LOST,
+        "the DaemonSet no longer tolerates the taint {}, so it does not run on those nodes",
+    ),
     "addresses": (ADDRESS_CHANGED, "clients no longer reach the Service at {}"),
 }
 
@@ -96,20 +99,20 @@ def held(api: Api) -> Settings:
     cluster = part(objects.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
     items = (item for kind in _KINDS for item in objects.all(kind))
     return {
-        str(ref_of(item)): _kept(item, cluster)
+        str(ref_of(item)): _extract_tracked_fields(item, cluster)
         for item in items
         if not parts(item, "metadata", "ownerReferences")
     }
 
 
-def _kept(item: JsonObject, cluster: str) -> dict[str, str]:
+def _extract_tracked_fields(item: JsonObject, cluster: str) -> dict[str, str]:
     spec = part(item, "spec")
     if volume := spec.get("volumeName"):
         return {"volume": volume, "cluster": cluster}
     if item["kind"] == "Service":
         addresses = [
-            f"{one.get('ip') or one.get('hostname')}:{port['port']}/{port.get('protocol', 'TCP')}"
-            for one in parts(item, "status", "loadBalancer", "ingress")
+            f"{ingress.get('ip') or ingress.get('hostname')}:{port['port']}/{port.get('protocol', 'TCP')}"
+            for ingress in parts(item, "status", "loadBalancer", "ingress")
             for port in parts(spec, "ports")
         ]
         return {**flat({"addresses": addresses}), "cluster": cluster}
@@ -118,33 +121,40 @@ def _kept(item: JsonObject, cluster: str) -> dict[str, str]:
         for entry in ingress_paths(item)
         if "/acme-challenge/" not in entry.path
     ]
-    notes = part(item, "metadata", "annotations")
-    guards = [name for key in notes if notes[key] and (name := key.rpartition("/")[2]) in _GUARDS]
+    annotations = part(item, "metadata", "annotations")
+    guards = [name for key in annotations if annotations[key] and (name := key.rpartition("/")[2]) in _GUARDS]
     pod = part(part(spec, "jobTemplate", "spec") or spec, "template", "spec")
-    kept = {"routes": routes, "guards": guards, "claims": _claims(pod), "schedule": spec.get("schedule")}
+    kept = {
+        "routes": routes,
+        "guards": guards,
+        "claims": _list_mounted_pvcs(pod),
+        "schedule": spec.get("schedule"),
+    }
     if item["kind"] == "DaemonSet":
-        kept["tolerated"] = [one.get("key") or _ANY for one in parts(pod, "tolerations")]
+        kept["tolerated"] = [toleration.get("key") or _ANY for toleration in parts(pod, "tolerations")]
     return flat(kept)
 
 
-def _claims(pod: JsonObject) -> list[str]:
-    mounted = {one["name"] for each in parts(pod, "containers") for one in parts(each, "volumeMounts")}
-    return claims_of({"volumes": [one for one in parts(pod, "volumes") if one["name"] in mounted]})
+def _list_mounted_pvcs(pod: JsonObject) -> list[str]:
+    mounted = {
+        mount["name"] for container in parts(pod, "containers") for mount in parts(container, "volumeMounts")
+    }
+    return claims_of({"volumes": [volume for volume in parts(pod, "volumes") if volume["name"] in mounted]})
 
 
-def _each(kept: Mapping[str, str], key: str) -> list[str]:
+def _split_values(kept: Mapping[str, str], key: str) -> list[str]:
     return [*filter(None, kept.get(key, "").split(", "))]
 
 
-def _opened(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> str:
+def _find_lost_guards(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> str:
     """Return the access restrictions that were removed from paths that are still published."""
-    lost = (guard for guard in _each(old, GUARDED) if guard not in guarded)
+    lost = (guard for guard in _split_values(old, GUARDED) if guard not in guarded)
     return ", ".join(guard for guard in lost if guard.partition(" at ")[2] in routed)
 
 
 def _has_moved(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> bool:
     """Whether other objects publish all its paths, as after a move from Ingress to HTTPRoute."""
-    routes = _each(old, "routes")
+    routes = _split_values(old, "routes")
     # An earlier release has recorded only the annotations.
     places = {guard.partition(" at ")[2] for guard in guarded}
     is_guarded = GUARDED in old or "guards" not in old or places.issuperset(routes)
@@ -156,42 +166,54 @@ def losses(accepted: Settings, present: Settings) -> list[Finding]:
 
     Raises CannotObserve if the kind of an accepted object could not be listed.
     """
-    hidden = {name.partition(" ")[0] for name in accepted} & {*_each(present.get(NOT_LISTED, {}), "kinds")}
+    hidden = {name.partition(" ")[0] for name in accepted} & {
+        *_split_values(present.get(NOT_LISTED, {}), "kinds")
+    }
     if hidden:
         raise CannotObserve(
             f"every {min(hidden)}", "the operator's workstation", "the user may not list them"
         )
-    guarded = {guard for values in present.values() for guard in _each(values, GUARDED)}
-    found: list[Finding] = []
-    routed = {route for each in present.values() for route in _each(each, "routes")}
+    guarded = {guard for values in present.values() for guard in _split_values(values, GUARDED)}
+    findings: list[Finding] = []
+    routed = {route for values in present.values() for route in _split_values(values, "routes")}
     for name, old in sorted(accepted.items()):
         accept = f"If this is wanted: clusterspec drift --accept '{name}'"
         advice = f"Restore it. {accept}"
         subject, new = Ref.read(name), present.get(name)
-        opened = _opened(old, routed, guarded)
+        opened = _find_lost_guards(old, routed, guarded)
         if name == NOT_LISTED or (new is None and not opened and _has_moved(old, routed, guarded)):
             continue
-        if opened and not (new and {*_each(old, "guards")} - {*_each(new, "guards")}):
-            had = (f"it was guarded by: {old[GUARDED_BY]}",) if GUARDED_BY in old else ()
-            found.append(
+        if opened and not (new and {*_split_values(old, "guards")} - {*_split_values(new, "guards")}):
+            evidence = (f"it was guarded by: {old[GUARDED_BY]}",) if GUARDED_BY in old else ()
+            findings.append(
                 Finding.of(
-                    GUARD_LOST, subject, f"nothing demands the {opened} any longer", *had, remediation=advice
+                    GUARD_LOST,
+                    subject,
+                    f"nothing demands the {opened} any longer",
+                    *evidence,
+                    remediation=advice,
                 )
             )
         elif new is None:
-            had = tuple(f"its {key}: {value}" for key, value in old.items() if key != "cluster")
-            found.append(Finding.of(DELETED, subject, "it no longer exists", *had, remediation=advice))
+            evidence = tuple(f"its {key}: {value}" for key, value in old.items() if key != "cluster")
+            findings.append(
+                Finding.of(DELETED, subject, "it no longer exists", *evidence, remediation=advice)
+            )
         if new is not None and old.get("cluster") == new.get("cluster"):
-            for key, (rule, said) in _PARTS.items():
+            for key, (rule, template) in _PARTS.items():
                 # A route may move to another Ingress.
-                left = routed if key == "routes" else _each(new, key)
-                if lost := ", ".join(one for one in _each(old, key) if {one, _ANY}.isdisjoint(left)):
+                left = routed if key == "routes" else _split_values(new, key)
+                if lost := ", ".join(
+                    value for value in _split_values(old, key) if {value, _ANY}.isdisjoint(left)
+                ):
                     change = f"{key}: {old[key]} → {new.get(key, '(none)')}"
                     # The new volume may have data of its own by now.
-                    cure = (
+                    remediation = (
                         f"Look for the former volume {lost}, and keep both. {accept}"
                         if key == "volume"
                         else advice
                     )
-                    found.append(Finding.of(rule, subject, said.format(lost), change, remediation=cure))
-    return found
+                    findings.append(
+                        Finding.of(rule, subject, template.format(lost), change, remediation=remediation)
+                    )
+    return findings

@@ -65,62 +65,68 @@ _AUTHENTIK_NOISE = frozenset(
 def of_keycloak(ask: Ask, realm: str) -> Settings:
     """Return a realm as its export has it, its users with their groups and roles, and the administrators."""
     base = f"/admin/realms/{quote(realm, safe='')}"
-    asked = f"{base}/partial-export?exportClients=true&exportGroupsAndRoles=true"
-    export: JsonObject = shaped(ask("POST", asked), {"clients": [dict]})
-    found: dict[str, object] = {}
+    export_path = f"{base}/partial-export?exportClients=true&exportGroupsAndRoles=true"
+    export: JsonObject = shaped(ask("POST", export_path), {"clients": [dict]})
+    settings: dict[str, object] = {}
     for key, (word, name) in _KEYCLOAK_LISTS.items():
-        found |= {f"Keycloak {word} {each[name]}": _by_name(each) for each in export.pop(key, ())}
+        settings |= {
+            f"Keycloak {word} {resource[name]}": _index_by_name(resource) for resource in export.pop(key, ())
+        }
     roles = export.pop("roles", {})
-    found |= {f"Keycloak role {each['name']}": each for each in parts(roles, "realm")}
-    for client, own in part(roles, "client").items():
-        found |= {f"Keycloak role {client}/{each['name']}": each for each in own}
+    settings |= {f"Keycloak role {role['name']}": role for role in parts(roles, "realm")}
+    for client, client_roles in part(roles, "client").items():
+        settings |= {f"Keycloak role {client}/{role['name']}": role for role in client_roles}
     for components in export.pop("components", {}).values():
-        found |= {
-            f"Keycloak component {each['name']} {each.get('subType', '')}".rstrip(): each
-            for each in components
+        settings |= {
+            f"Keycloak component {component['name']} {component.get('subType', '')}".rstrip(): component
+            for component in components
         }
     # The export's users are the service accounts of clients.
-    found |= {
-        f"Keycloak user {realm}/{each['username']}": {**each, "createdTimestamp": None}
-        for each in export.pop("users", ())
+    settings |= {
+        f"Keycloak user {realm}/{user['username']}": {**user, "createdTimestamp": None}
+        for user in export.pop("users", ())
     }
-    found[f"Keycloak realm {realm}"] = export
+    settings[f"Keycloak realm {realm}"] = export
     for name in dict.fromkeys((realm, "master")):
-        found |= _users(ask, name)
-    return {name: flat(each, _KEYCLOAK_NOISE) for name, each in found.items()}
+        settings |= _read_users(ask, name)
+    return {name: flat(resource, _KEYCLOAK_NOISE) for name, resource in settings.items()}
 
 
-def _as_used(mapper: JsonObject) -> JsonObject:
+def _normalise_mapper(mapper: JsonObject) -> JsonObject:
     """Normalise a group mapper by adding the setting that Keycloak adds at the first login."""
     if mapper.get("protocolMapper") != "oidc-group-membership-mapper":
         return mapper
     return {**mapper, "config": {**part(mapper, "config"), "multivalued": "true"}}
 
 
-def _by_name(item: JsonObject) -> JsonObject:
+def _index_by_name(item: JsonObject) -> JsonObject:
     """Key an object's mappers and steps by name, so that a difference identifies one of them."""
     steps = {
-        f"{each.get('priority')} {each.get('authenticator') or each.get('flowAlias')}": each
-        for each in parts(item, "authenticationExecutions")
+        f"{step.get('priority')} {step.get('authenticator') or step.get('flowAlias')}": step
+        for step in parts(item, "authenticationExecutions")
     }
-    mappers = {each["name"]: _as_used(each) for each in parts(item, "protocolMappers")}
+    mappers = {mapper["name"]: _normalise_mapper(mapper) for mapper in parts(item, "protocolMappers")}
     return {**item, "protocolMappers": mappers, "authenticationExecutions": steps}
 
 
-def _users(ask: Ask, realm: str) -> dict[str, object]:
-    base, found = f"/admin/realms/{quote(realm, safe='')}/users", dict[str, object]()
+def _read_users(ask: Ask, realm: str) -> dict[str, object]:
+    base, users = f"/admin/realms/{quote(realm, safe='')}/users", dict[str, object]()
     for user in shaped(ask("GET", f"{base}?max={_USERS}&briefRepresentation=true"), [dict]):
         if not SCRATCH.search(user["username"]):
             mapped: JsonObject = shaped(ask("GET", f"{base}/{user['id']}/role-mappings"), dict)
             clients = part(mapped, "clientMappings").items()
-            found[f"Keycloak user {realm}/{user['username']}"] = {
+            users[f"Keycloak user {realm}/{user['username']}"] = {
                 "enabled": user["enabled"],
                 "email": user.get("email"),
-                "groups": [each["path"] for each in ask("GET", f"{base}/{user['id']}/groups")],
-                "roles": [each["name"] for each in parts(mapped, "realmMappings")]
-                + [f"{client}/{each['name']}" for client, own in clients for each in own["mappings"]],
+                "groups": [group["path"] for group in ask("GET", f"{base}/{user['id']}/groups")],
+                "roles": [role["name"] for role in parts(mapped, "realmMappings")]
+                + [
+                    f"{client}/{role['name']}"
+                    for client, client_roles in clients
+                    for role in client_roles["mappings"]
+                ],
             }
-    return found
+    return users
 
 
 def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
@@ -147,57 +153,66 @@ def of_authentik(listed: Listed) -> Settings:
     """Return authentik's applications, providers, flows, stages, policies, users and groups; references are by name."""
     objects: dict[str, JsonObject] = {}
     for path, (word, key) in _AUTHENTIK.items():
-        for each in listed(path):
+        for resource in listed(path):
             # An outpost's account is named after its id.
-            if each.get("type") != "internal_service_account":
-                name = f"authentik {word} {each[key]}"
-                objects[name] = {**objects.get(name, {}), **each}
+            if resource.get("type") != "internal_service_account":
+                name = f"authentik {word} {resource[key]}"
+                objects[name] = {**objects.get(name, {}), **resource}
     names = {
-        each[key]: name.removeprefix("authentik ")
-        for name, each in objects.items()
+        resource[key]: name.removeprefix("authentik ")
+        for name, resource in objects.items()
         for key in ("pk", "policybindingmodel_ptr_id")
-        if isinstance(each.get(key), str)
+        if isinstance(resource.get(key), str)
     }
-    for each in listed("/flows/bindings/"):
-        name = f"{names.get(each['target'], 'a flow')}: {each['order']} {names.get(each['stage'])}"
-        names |= {each[key]: name for key in ("pk", "policybindingmodel_ptr_id") if key in each}
-        objects[f"authentik binding {name}"] = each
-    for each in listed("/policies/bindings/"):
-        bound = names.get(each.get("policy") or each.get("group") or "") or part(each, "user_obj").get(
-            "username"
+    for resource in listed("/flows/bindings/"):
+        name = (
+            f"{names.get(resource['target'], 'a flow')}: {resource['order']} {names.get(resource['stage'])}"
         )
-        objects[f"authentik binding {names.get(each['target'], 'an object')}: {bound}"] = {
-            **each,
+        names |= {resource[key]: name for key in ("pk", "policybindingmodel_ptr_id") if key in resource}
+        objects[f"authentik binding {name}"] = resource
+    for resource in listed("/policies/bindings/"):
+        bound = names.get(resource.get("policy") or resource.get("group") or "") or part(
+            resource, "user_obj"
+        ).get("username")
+        objects[f"authentik binding {names.get(resource['target'], 'an object')}: {bound}"] = {
+            **resource,
             "user": None,
         }
-    for each in objects.values():
-        each["served by"] = part(each, "provider_obj").get("name")
-        each["serves"] = [one["name"] for one in parts(each, "providers_obj")]
-    return {name: flat(_named(each, names), _AUTHENTIK_NOISE) for name, each in objects.items()}
+    for resource in objects.values():
+        resource["served by"] = part(resource, "provider_obj").get("name")
+        resource["serves"] = [provider["name"] for provider in parts(resource, "providers_obj")]
+    return {
+        name: flat(_resolve_references(resource, names), _AUTHENTIK_NOISE)
+        for name, resource in objects.items()
+    }
 
 
-def _named(item: JsonObject, names: dict[str, str]) -> JsonObject:
+def _resolve_references(item: JsonObject, names: dict[str, str]) -> JsonObject:
     def named(value: Any) -> Any:
         if isinstance(value, list):
             return list(map(named, value))  # pyright: ignore[reportUnknownArgumentType]
         return names.get(value, value) if isinstance(value, str) else value
 
     # Rename the field so that it is not redacted: it holds a key pair's name, not a secret.
-    own = {key: value for key, value in item.items() if not key.endswith("_obj")}
-    return {key.replace("signing_key", "signing_key_pair"): named(value) for key, value in own.items()}
+    fields = {key: value for key, value in item.items() if not key.endswith("_obj")}
+    return {key.replace("signing_key", "signing_key_pair"): named(value) for key, value in fields.items()}
 
 
 def ends_in_authentik(listed: Listed) -> Iterator[Expiry]:
     """Yield the expiry of API tokens and app passwords, and of the certificates by which providers sign."""
-    for each in listed("/core/tokens/"):
-        if each.get("expiring") and each.get("expires") and each.get("intent") in {"api", "app_password"}:
+    for resource in listed("/core/tokens/"):
+        if (
+            resource.get("expiring")
+            and resource.get("expires")
+            and resource.get("intent") in {"api", "app_password"}
+        ):
             yield Expiry(
-                Ref("authentik", "", f"token {each['identifier']}"),
+                Ref("authentik", "", f"token {resource['identifier']}"),
                 "its key",
-                datetime.fromisoformat(each["expires"]),
+                datetime.fromisoformat(resource["expires"]),
             )
-    signing = {each.get("signing_key") for each in listed("/providers/oauth2/")}
-    for each in listed("/crypto/certificatekeypairs/"):
-        if each["pk"] in signing and each.get("cert_expiry"):
-            ends = datetime.fromisoformat(each["cert_expiry"])
-            yield Expiry(Ref("authentik", "", f"certificate {each['name']}"), "the certificate", ends)
+    signing = {resource.get("signing_key") for resource in listed("/providers/oauth2/")}
+    for resource in listed("/crypto/certificatekeypairs/"):
+        if resource["pk"] in signing and resource.get("cert_expiry"):
+            ends = datetime.fromisoformat(resource["cert_expiry"])
+            yield Expiry(Ref("authentik", "", f"certificate {resource['name']}"), "the certificate", ends)

@@ -25,7 +25,7 @@ _USERINFO = re.compile(r"(?<=://)[^/@\s]+@")
 _SIGNED = re.compile(r"\?(?:[^\s,;)]*&)?(?:token|sig|signature|x-amz-signature)=[^\s,;)]*", re.IGNORECASE)
 """The query of a signed URL, which changes on every request: "/files/media/public/wiki.png?token=eyJhbGciOi…"."""
 _PEM = re.compile(r"-----BEGIN ([A-Z ]+)-----.*-----END [A-Z ]+-----", re.DOTALL)
-_SHOWN = 160
+_MAX_LENGTH = 160
 _UNDO = "Revert the change. If it is intended, run: clusterspec drift --accept"
 
 SETTING_ADDED = Rule(
@@ -58,46 +58,48 @@ def flat(value: object, without: Collection[str] = (), prefix: str = "") -> dict
     """
     if isinstance(value, list):
         items = cast("list[Any]", value)
-        if any(isinstance(each, dict | list) for each in items):
+        if any(isinstance(child, dict | list) for child in items):
             texts = (
-                "; ".join(f"{key}={text}" for key, text in flat(each, without).items()) for each in items
+                "; ".join(f"{key}={text}" for key, text in flat(child, without).items()) for child in items
             )
-            return flat(sorted(f"({each})" for each in texts), (), prefix)
-        value = ", ".join(sorted(str(each) for each in items if not SCRATCH.search(str(each))))
+            return flat(sorted(f"({child})" for child in texts), (), prefix)
+        value = ", ".join(sorted(str(child) for child in items if not SCRATCH.search(str(child))))
     if isinstance(value, dict):
         return {
             key: text
-            for name, each in sorted(cast("dict[str, Any]", value).items())
+            for name, child in sorted(cast("dict[str, Any]", value).items())
             if name not in without
-            for key, text in flat(each, without, f"{prefix}.{name}" if prefix else name).items()
+            for key, text in flat(child, without, f"{prefix}.{name}" if prefix else name).items()
         }
     if value is None or value == "":
         return {}
     text = str(value).lower() if isinstance(value, bool) else str(value)
     if isinstance(value, str) and _SECRET.search(prefix) and text.lower() not in {"true", "false"}:
         return {prefix: HIDDEN}
-    text = _USERINFO.sub("…@", _GENERATED.sub("(an id)", _unsigned(text)))
+    text = _USERINFO.sub("…@", _GENERATED.sub("(an id)", _strip_signature(text)))
     return {prefix: _PEM.sub(r"(\1)", text)}
 
 
-def _unsigned(text: str) -> str:
+def _strip_signature(text: str) -> str:
     return _SIGNED.sub("?…", text)
 
 
 def of_the_platform(settings: Settings) -> dict[str, Mapping[str, str]]:
     """Return the settings without the objects that scenarios create."""
-    return {name: each for name, each in sorted(settings.items()) if not SCRATCH.search(name)}
+    return {name: values for name, values in sorted(settings.items()) if not SCRATCH.search(name)}
 
 
 def differences(accepted: Settings, present: Settings) -> list[Finding]:
     """Return one finding for each object that was added, removed or changed."""
-    found: list[Finding] = []
+    findings: list[Finding] = []
     for name in sorted({*accepted, *present}):
         old, new = accepted.get(name), present.get(name)
         if DECLARED in ((old or {}) if new is None else new):
             continue
-        if (lines := tuple(_changes(old or {}, new or {}))) or None in (old, new):
-            summary = "; ".join(map(_cut, lines[:3])) + (f"; and {len(lines) - 3} more" if lines[3:] else "")
+        if (lines := tuple(_describe_changes(old or {}, new or {}))) or None in (old, new):
+            summary = "; ".join(map(_truncate, lines[:3])) + (
+                f"; and {len(lines) - 3} more" if lines[3:] else ""
+            )
             details = f" ({summary})" if summary else ""
             if old is None:
                 rule, message = SETTING_ADDED, f"it was added{details}"
@@ -105,22 +107,24 @@ def differences(accepted: Settings, present: Settings) -> list[Finding]:
                 rule, message = SETTING_REMOVED, f"it was removed{details}"
             else:
                 rule, message = SETTING_CHANGED, summary
-            found.append(Finding.of(rule, Ref.read(name), message, *lines))
-    return found
+            findings.append(Finding.of(rule, Ref.read(name), message, *lines))
+    return findings
 
 
-def _changes(old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
+def _describe_changes(old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
     for key in sorted({*old, *new} - {DECLARED}):
         # A file of accepted settings may have a signature.
-        before, after = _unsigned(old.get(key, "")), new.get(key, "")
+        before, after = _strip_signature(old.get(key, "")), new.get(key, "")
         if before != after:
             if "\n" in before + after:  # of a long text, the lines that differ
                 first, second = before.splitlines(), after.splitlines()
-                gone = " ".join(each.strip() for each in first if each not in second)
-                come = " ".join(each.strip() for each in second if each not in first)
-                before, after = (gone, come) if gone or come else (" ".join(first), " ".join(second))
+                removed = " ".join(line.strip() for line in first if line not in second)
+                added = " ".join(line.strip() for line in second if line not in first)
+                before, after = (removed, added) if removed or added else (" ".join(first), " ".join(second))
             yield f"{key}: {before or '(none)'} → {after or '(none)'}"
 
 
-def _cut(line: str) -> str:
-    return " → ".join(each if len(each) <= _SHOWN else f"{each[:_SHOWN]}…" for each in line.split(" → ", 1))
+def _truncate(line: str) -> str:
+    return " → ".join(
+        side if len(side) <= _MAX_LENGTH else f"{side[:_MAX_LENGTH]}…" for side in line.split(" → ", 1)
+    )

@@ -61,20 +61,24 @@ class Client:
 
     def status(self) -> Status:
         """Return its state. Raises CannotObserve if the command prints something else."""
-        done = self._run("status", "--json")
-        if done.returncode and _NOT_CONNECTED in done.stderr:
-            return Status(NO_DAEMON, health=(done.stderr.strip(),))
-        found = self._json(done, "BackendState")
+        process = self._run("status", "--json")
+        if process.returncode and _NOT_CONNECTED in process.stderr:
+            return Status(NO_DAEMON, health=(process.stderr.strip(),))
+        document = self._json(process, "BackendState")
         peers = (
-            Peer(one["HostName"], tuple(one.get("TailscaleIPs") or ()), tuple(one.get("PrimaryRoutes") or ()))
-            for one in part(found, "Peer").values()
+            Peer(
+                peer["HostName"],
+                tuple(peer.get("TailscaleIPs") or ()),
+                tuple(peer.get("PrimaryRoutes") or ()),
+            )
+            for peer in part(document, "Peer").values()
         )
         return Status(
-            state=found["BackendState"],
+            state=document["BackendState"],
             accepts_routes=self.preference("RouteAll") is True,
-            addresses=tuple(found.get("TailscaleIPs") or ()),
-            peers=tuple(sorted(peers, key=lambda one: (one.name, one.addresses))),
-            health=tuple(found.get("Health") or ()),
+            addresses=tuple(document.get("TailscaleIPs") or ()),
+            peers=tuple(sorted(peers, key=lambda peer: (peer.name, peer.addresses))),
+            health=tuple(document.get("Health") or ()),
         )
 
     def preference(self, name: str) -> object:
@@ -83,25 +87,25 @@ class Client:
 
     def ping(self, address: str, count: int = 3) -> Pong | None:
         """Return the best path after `count` pings, which bypass the tailnet's ACLs; None without a reply."""
-        done = self._run("ping", f"--c={count}", "--timeout=2s", address)
-        if paths := _PONG.findall(done.stdout):
+        process = self._run("ping", f"--c={count}", "--timeout=2s", address)
+        if paths := _PONG.findall(process.stdout):
             return Pong(paths[-1])
-        if _SILENT.search(done.stdout + done.stderr):
+        if _SILENT.search(process.stdout + process.stderr):
             return None
-        raise CannotObserve(f"a ping of {address}", self.vantage.name, str(done))
+        raise CannotObserve(f"a ping of {address}", self.vantage.name, str(process))
 
     def set(self, *flags: str) -> None:
         """Change preferences. Raises OSError."""
-        if (done := self._run("set", *flags)).returncode:
-            raise OSError(str(done))
+        if (process := self._run("set", *flags)).returncode:
+            raise OSError(str(process))
 
     def _run(self, *words: str) -> Completed:
         return self.vantage.run([*self.command, *words], timeout=40.0)
 
-    def _json(self, done: Completed, key: str) -> JsonObject:
-        found = parsed(done.stdout.encode())
-        if found is None or key not in found:
+    def _json(self, process: Completed, key: str) -> JsonObject:
+        document = parsed(process.stdout.encode())
+        if document is None or key not in document:
             # Without the output: it may have a link by which anybody could register this machine.
-            why = done.stderr.strip() or f"it prints no {key}"
-            raise CannotObserve(f"`{' '.join(done.argv)}`", self.vantage.name, why)
-        return found
+            reason = process.stderr.strip() or f"it prints no {key}"
+            raise CannotObserve(f"`{' '.join(process.argv)}`", self.vantage.name, reason)
+        return document

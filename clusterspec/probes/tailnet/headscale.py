@@ -69,20 +69,24 @@ class Headscale:
 
     def members(self) -> tuple[Member, ...] | NetworkFailure:
         """Return the nodes, oldest first. Raises CannotObserve if the API refuses, or is another one."""
-        return self._ask(
+        return self._request(
             "node",
-            lambda found: tuple(sorted(map(_member, listed(found["nodes"])), key=lambda one: int(one.id))),
+            lambda document: tuple(
+                sorted(map(_parse_member, listed(document["nodes"])), key=lambda member: int(member.id))
+            ),
         )
 
     def own_key(self) -> ApiKey | NetworkFailure:
         """Return the key that this client uses. Raises as `members`."""
 
-        def own(found: JsonObject) -> ApiKey:
+        def find_own_key(document: JsonObject) -> ApiKey:
             # Newer versions list the prefix with stars in place of the rest.
-            (one,) = (one for one in listed(found["apiKeys"]) if one["prefix"].rstrip("*") in self.key())
-            return ApiKey(one["id"], _time(one.get("expiration")))
+            (entry,) = (
+                entry for entry in listed(document["apiKeys"]) if entry["prefix"].rstrip("*") in self.key()
+            )
+            return ApiKey(entry["id"], _parse_expiry(entry.get("expiration")))
 
-        return self._ask("apikey", own)
+        return self._request("apikey", find_own_key)
 
     def certificate(self) -> tls.Handshake | NetworkFailure:
         """Return the certificate that it presents, trusted or not."""
@@ -103,14 +107,14 @@ class Headscale:
         self._change("DELETE", f"node/{node}", None)
 
     def _change(self, method: str, path: str, body: JsonObject | None) -> None:
-        if failure := self._ask(path, lambda _: None, method, body):
+        if failure := self._request(path, lambda _: None, method, body):
             raise OSError(f"{method} {path} at {self.url}: {failure}")
 
-    def _ask(
+    def _request(
         self, path: str, read: Callable[[JsonObject], T], method: str = "GET", body: JsonObject | None = None
     ) -> T | NetworkFailure:
         url = f"{self.url.rstrip('/')}/api/v1/{path}"
-        answer = http.request(
+        response = http.request(
             self.vantage,
             method,
             url,
@@ -118,30 +122,30 @@ class Headscale:
             headers={"Authorization": f"Bearer {self.key()}"},
             body=None if body is None else json.dumps(body).encode(),
         )
-        if isinstance(answer, NetworkFailure):
-            return answer
-        if answer.status in _BEHIND_PROXY:
-            return Unreachable(f"its proxy answers HTTP {answer.status}")
-        if answer.status != HTTPStatus.OK:
-            refused = logins.refuses(answer.status, answer.text)
-            why = "the API key is refused; has it expired?" if refused else f"HTTP {answer.status}"
-            raise CannotObserve(url, self.vantage.name, why)
+        if isinstance(response, NetworkFailure):
+            return response
+        if response.status in _BEHIND_PROXY:
+            return Unreachable(f"its proxy answers HTTP {response.status}")
+        if response.status != HTTPStatus.OK:
+            refused = logins.refuses(response.status, response.text)
+            reason = "the API key is refused; has it expired?" if refused else f"HTTP {response.status}"
+            raise CannotObserve(url, self.vantage.name, reason)
         try:
-            return read(answer.json())
+            return read(response.json())
         except (ValueError, KeyError, TypeError, AttributeError):
             raise CannotObserve(
                 url, self.vantage.name, "the response is not from Headscale 0.26 or newer"
             ) from None
 
 
-def _member(node: JsonObject) -> Member:
+def _parse_member(node: JsonObject) -> Member:
     return Member(
         id=node["id"],
         name=node["name"],
         given_name=node["givenName"],
         addresses=tuple(node["ipAddresses"]),
         online=node["online"],
-        expires=_time(node.get("expiry")),
+        expires=_parse_expiry(node.get("expiry")),
         advertised=tuple(node["availableRoutes"]),
         approved=tuple(node["approvedRoutes"]),
         served=tuple(node["subnetRoutes"]),
@@ -149,6 +153,6 @@ def _member(node: JsonObject) -> Member:
     )
 
 
-def _time(text: Any) -> datetime | None:
+def _parse_expiry(text: Any) -> datetime | None:
     """Parse an expiry time. Both null and Go's zero time mean never."""
     return datetime.fromisoformat(text) if text and not text.startswith("0001-") else None

@@ -206,20 +206,22 @@ class Plan:
     def entries(self, members: Members) -> dict[str, list[Member]]:
         """Return the nodes of the tailnet for each machine; the last is the one in use."""
         # A machine that has joined again has a newer node, and the VPS has its address on one of them only.
-        own = {one.name for one in members if self.vps in one.addresses}
-        names = {**{name: {name} for name in (*self.routers, *self.others)}, VPS: own}
+        vps_names = {member.name for member in members if self.vps in member.addresses}
+        names = {**{name: {name} for name in (*self.routers, *self.others)}, VPS: vps_names}
         return {
-            machine: sorted((one for one in members if one.name in called), key=lambda one: one.online)
-            for machine, called in names.items()
+            machine: sorted(
+                (member for member in members if member.name in hostnames), key=lambda member: member.online
+            )
+            for machine, hostnames in names.items()
         }
 
     def current(self, members: Members) -> dict[str, Member]:
         """Return the node in use of each machine that has one."""
-        return {machine: found[-1] for machine, found in self.entries(members).items() if found}
+        return {machine: nodes[-1] for machine, nodes in self.entries(members).items() if nodes}
 
     def holder(self, members: Members) -> Member | None:
         """Return the node that serves the route."""
-        return next((one for one in members if self.route in one.served), None)
+        return next((member for member in members if self.route in member.served), None)
 
 
 def node(name: str) -> Ref:
@@ -234,24 +236,28 @@ def unreachable(failure: NetworkFailure) -> Finding:
     return Finding.of(CONTROL_UNREACHABLE, CONTROL, str(failure))
 
 
-def _absent(plan: Plan, machine: str) -> Finding:
+def _report_not_joined(plan: Plan, machine: str) -> Finding:
     what = f"the address {plan.vps}" if machine == VPS else "this name"
     return Finding.of(NOT_JOINED, node(machine), f"no node of the tailnet has {what}")
 
 
 def of_membership(plan: Plan, members: Members) -> Iterator[Finding]:
     """Yield the machines without exactly one node. The owner's other devices do not count."""
-    for machine, found in plan.entries(members).items():
-        if not found:
-            yield _absent(plan, machine)
-        elif len(found) > 1:
-            message = f"{len(found)} nodes have the host name {found[0].name}"
+    for machine, nodes in plan.entries(members).items():
+        if not nodes:
+            yield _report_not_joined(plan, machine)
+        elif len(nodes) > 1:
+            message = f"{len(nodes)} nodes have the host name {nodes[0].name}"
             yield Finding.of(
-                DUPLICATE_NODE, node(machine), message, *map(str, found), remediation=_of_twins(plan, found)
+                DUPLICATE_NODE,
+                node(machine),
+                message,
+                *map(str, nodes),
+                remediation=_advise_on_duplicates(plan, nodes),
             )
 
 
-def _of_twins(plan: Plan, twins: Members) -> str:
+def _advise_on_duplicates(plan: Plan, twins: Members) -> str:
     """Return advice for duplicate nodes. An offline node is stale only if exactly one other is online."""
     offline = [twin for twin in twins if not twin.online and plan.vps not in twin.addresses]
     if len(offline) == len(twins) - 1 and any(twin.online for twin in twins):
@@ -263,14 +269,14 @@ def _of_twins(plan: Plan, twins: Members) -> str:
 
 def of_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Finding]:
     """Yield the machines that are not connected to the control server; or that server, if no node is."""
-    if members and not any(one.online for one in members) and vps.state == RUNNING:
+    if members and not any(member.online for member in members) and vps.state == RUNNING:
         message = "its API answers and the VPS' client runs, but no node is connected"
         yield Finding.of(NO_NODE_CONNECTED, CONTROL, message, *vps.health)
         return
     current = plan.current(members)
     for machine in plan.entries(members):
         if machine not in current:
-            yield _absent(plan, machine)
+            yield _report_not_joined(plan, machine)
         elif not current[machine].online:
             yield Finding.of(OFFLINE, node(machine), str(current[machine]))
 
@@ -279,46 +285,53 @@ def of_routers(plan: Plan, members: Members) -> Iterator[Finding]:
     """Yield the routers that could not serve the route, and other nodes that could take a part of it."""
     current, route = plan.current(members), ip_network(plan.route)
     for name in plan.routers:
-        if (one := current.get(name)) is None:
-            yield _absent(plan, name)
-        elif plan.route not in one.advertised:
-            message = f"the router advertises {', '.join(one.advertised) or 'nothing'}, not {plan.route}"
+        if (member := current.get(name)) is None:
+            yield _report_not_joined(plan, name)
+        elif plan.route not in member.advertised:
+            message = f"the router advertises {', '.join(member.advertised) or 'nothing'}, not {plan.route}"
             yield Finding.of(
                 ROUTE_NOT_ADVERTISED, node(name), message, remediation=f"Set --advertise-routes={plan.route}."
             )
-        elif plan.route not in one.approved:
+        elif plan.route not in member.approved:
             message = (
-                f"{plan.route} is advertised but not approved; its tags: {', '.join(one.tags) or 'none'}"
+                f"{plan.route} is advertised but not approved; its tags: {', '.join(member.tags) or 'none'}"
             )
-            routes = ",".join((*one.approved, plan.route))  # the command withdraws every route that it omits
+            routes = ",".join(
+                (*member.approved, plan.route)
+            )  # the command withdraws every route that it omits
             advice = (
-                f"Run `headscale nodes approve-routes --identifier {one.id} --routes {routes}`. For the next"
+                f"Run `headscale nodes approve-routes --identifier {member.id} --routes {routes}`. For the next"
                 " rebuild, give its pre-auth key a tag that the policy's autoApprovers name."
             )
             yield Finding.of(ROUTE_NOT_APPROVED, node(name), message, remediation=advice)
-    for one in (one for one in members if one.name not in plan.routers):
+    for member in (member for member in members if member.name not in plan.routers):
         # The longest prefix wins, so a wider route, such as an exit node's, takes nothing.
-        routes = map(ip_network, sorted({*one.advertised} & {*one.approved}))
+        routes = map(ip_network, sorted({*member.advertised} & {*member.approved}))
         if taken := [
-            str(each) for each in routes if each.overlaps(route) and each.prefixlen >= route.prefixlen
+            str(network)
+            for network in routes
+            if network.overlaps(route) and network.prefixlen >= route.prefixlen
         ]:
             message = f"the node is not a control-plane node but may serve {', '.join(taken)}"
-            yield Finding.of(FOREIGN_ROUTER, node(one.name), message)
+            yield Finding.of(FOREIGN_ROUTER, node(member.name), message)
 
 
 def of_holder(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
     """Yield why no working node serves the route."""
     holder = plan.holder(members)
     if holder is None:
-        routers = [one for one in members if one.name in plan.routers]
-        able = any(one.online and plan.route in {*one.advertised} & {*one.approved} for one in routers)
+        routers = [member for member in members if member.name in plan.routers]
+        able = any(
+            member.online and plan.route in {*member.advertised} & {*member.approved} for member in routers
+        )
         advice = (
             "Restart Headscale."
             if able
             else "Start tailscaled on the control-plane nodes; approve their route."
         )
         message = (
-            f"no node serves the route, {'although one' if able else 'and none'} with the approved route is online"
+            f"no node serves the route, {'although one' if able else 'and none'} with the approved route is "
+            "online"
         )
         yield Finding.of(
             ROUTE_NOT_SERVED,
@@ -354,7 +367,9 @@ def of_successor(plan: Plan, members: Members, lost: str, now: datetime) -> Iter
         )
         yield Finding.of(LOSS_UNNOTICED, CONTROL, message)
     elif unserved := list(of_holder(plan, members, now)):
-        yield from [one for one in of_routers(plan, members) if one.object != node(lost)] or unserved
+        yield from [
+            finding for finding in of_routers(plan, members) if finding.object != node(lost)
+        ] or unserved
 
 
 def needs_control(found: Finding) -> Finding:
@@ -385,16 +400,23 @@ def of_forwarding(router: str, pong: Pong | None, failed: Mapping[str, NetworkFa
     """Yield why the VPS does not reach what answers at home. failed: by address and port."""
     if not failed:
         return
-    said = "; ".join(f"{place}: {why}" for place, why in failed.items())
+    failures = "; ".join(f"{place}: {failure}" for place, failure in failed.items())
     if pong is None:
         advice = (
             "Check its power and its key. Only Headscale 0.29 or newer notices a silent loss within seconds."
         )
         yield Finding.of(
-            ROUTER_SILENT, node(router), f"the router has the route but does not answer pings; {said}", remediation=advice
+            ROUTER_SILENT,
+            node(router),
+            f"the router has the route but does not answer pings; {failures}",
+            remediation=advice,
         )
     else:
-        yield Finding.of(ROUTER_NOT_FORWARDING, node(router), f"the router answers pings, but connections through it fail: {said}")
+        yield Finding.of(
+            ROUTER_NOT_FORWARDING,
+            node(router),
+            f"the router answers pings, but connections through it fail: {failures}",
+        )
 
 
 def of_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
@@ -415,22 +437,24 @@ def of_own_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Find
     if far := [
         to for to, hop in hops.items() if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
     ]:
-        message = f"the node sends to {', '.join(far)} through the tailnet, although they are on its own network"
+        message = (
+            f"the node sends to {', '.join(far)} through the tailnet, although they are on its own network"
+        )
         yield Finding.of(OWN_NETWORK_THROUGH_TUNNEL, node(name), message)
 
 
 def of_keys(plan: Plan, members: Members, key: ApiKey, now: datetime) -> Iterator[Finding]:
     """Yield findings for node keys and clusterspec's API key if they have expired or expire soon."""
-    again = "Log the node in again with a pre-auth key, so that it never expires."
-    ends = [(node(name), one.expires, again) for name, one in plan.current(members).items()]
-    ends.append(
+    login_advice = "Log the node in again with a pre-auth key, so that it never expires."
+    expiries = [(node(name), member.expires, login_advice) for name, member in plan.current(members).items()]
+    expiries.append(
         (Ref("Tailnet", "", f"API key {key.id}"), key.expires, "Create another: `headscale apikeys create`.")
     )
-    for what, end, advice in ends:
-        if end and end < now + timedelta(days=plan.days_left):
-            rule = KEY_EXPIRED if end <= now else KEY_EXPIRES_SOON
+    for subject, expiry, advice in expiries:
+        if expiry and expiry < now + timedelta(days=plan.days_left):
+            rule = KEY_EXPIRED if expiry <= now else KEY_EXPIRES_SOON
             yield Finding.of(
-                rule, what, f"the key is valid until {end:%Y-%m-%d %H:%M} UTC", remediation=advice
+                rule, subject, f"the key is valid until {expiry:%Y-%m-%d %H:%M} UTC", remediation=advice
             )
 
 

@@ -18,8 +18,8 @@ from clusterspec.probes.vantage import Vantage
 Findings = tuple[Finding, ...]
 Place = tuple[str, int]
 """An address and a TCP port."""
-_CONNECT = 2.0
-_PATIENT = 12
+_CONNECT_TIMEOUT = 2.0
+_RETRY_PINGS = 12
 """The number of pings, one per second. A client retries direct paths every 5 s."""
 
 
@@ -33,26 +33,28 @@ class Survey:
 
     def membership(self) -> Findings:
         """Check that each machine has exactly one node."""
-        return self._of_members(lambda found: rules.of_membership(self.plan, found))
+        return self._check_members(lambda members: rules.of_membership(self.plan, members))
 
     def connections(self) -> Findings:
         """Check that each machine is connected to the control server."""
-        return self._of_members(lambda found: rules.of_connections(self.plan, found, self.vps.status()))
+        return self._check_members(
+            lambda members: rules.of_connections(self.plan, members, self.vps.status())
+        )
 
     def routers(self) -> Findings:
         """Check that the route is advertised by the routers only, and approved."""
-        return self._of_members(lambda found: rules.of_routers(self.plan, found))
+        return self._check_members(lambda members: rules.of_routers(self.plan, members))
 
     def holder(self) -> Findings:
         """Check that a working node serves the route."""
-        return self._of_members(lambda found: rules.of_holder(self.plan, found, datetime.now(UTC)))
+        return self._check_members(lambda members: rules.of_holder(self.plan, members, datetime.now(UTC)))
 
     def keys(self) -> Findings:
         """Check that no key expires soon."""
         key = self.control.own_key()
         if isinstance(key, NetworkFailure):
             return (rules.unreachable(key),)
-        return self._of_members(lambda found: rules.of_keys(self.plan, found, key, datetime.now(UTC)))
+        return self._check_members(lambda members: rules.of_keys(self.plan, members, key, datetime.now(UTC)))
 
     def certificate(self) -> Findings:
         """Check that the control server's certificate is trusted and does not expire soon."""
@@ -64,24 +66,26 @@ class Survey:
 
     def paths(self) -> Findings:
         """Check that the VPS has a direct path to each router."""
-        return self._of_members(self._paths)
+        return self._check_members(self._paths)
 
     def forwarding(self, places: Iterable[Place], *, all_of_them: bool = True) -> Findings:
         """Check that the VPS connects to all these places, or to one. This does not need the control server."""
         places = tuple(places)
-        failed = _failures(self.vps.vantage, places)
+        failed = _find_unreachable(self.vps.vantage, places)
         if not failed or (not all_of_them and len(failed) < len(places)):
             return ()
         status = self.vps.status()
         router = status.router(self.plan.route)
-        if (own := tuple(rules.of_vps(self.plan, status))) or router is None:
-            return own
+        if (vps_findings := tuple(rules.of_vps(self.plan, status))) or router is None:
+            return vps_findings
         return tuple(rules.of_forwarding(router.name, self.vps.ping(router.addresses[0]), failed))
 
     def failover(self, lost: str, places: Iterable[Place]) -> Findings:
         """Check that another router took over from `lost`, and that the VPS reaches an endpoint through it."""
         return (
-            self._of_members(lambda found: rules.of_successor(self.plan, found, lost, datetime.now(UTC)))
+            self._check_members(
+                lambda members: rules.of_successor(self.plan, members, lost, datetime.now(UTC))
+            )
             or tuple(rules.of_vps(self.plan, self.vps.status(), lost))
             # A VIP that the lost node held moves in its own time.
             or self.forwarding(places, all_of_them=False)
@@ -107,27 +111,27 @@ class Survey:
     def _best_path(self, address: str) -> Pong | None:
         """The first packets to an idle peer are always relayed, while both look for a way through the NAT."""
         first = self.vps.ping(address)
-        return first if first is None or first.direct else self.vps.ping(address, _PATIENT)
+        return first if first is None or first.direct else self.vps.ping(address, _RETRY_PINGS)
 
-    def _of_members(self, rule: Callable[[tuple[Member, ...]], Iterable[Finding]]) -> Findings:
-        found = self.control.members()
-        return (rules.unreachable(found),) if isinstance(found, NetworkFailure) else tuple(rule(found))
+    def _check_members(self, rule: Callable[[tuple[Member, ...]], Iterable[Finding]]) -> Findings:
+        members = self.control.members()
+        return (rules.unreachable(members),) if isinstance(members, NetworkFailure) else tuple(rule(members))
 
 
 def answering(home: Vantage, places: Iterable[Place]) -> tuple[Place, ...]:
     """Return the places that accept a connection from the nodes' network. Raises CannotObserve if none does."""
     places = tuple(places)
-    failed = _failures(home, places)
-    if found := tuple(place for place in places if _named(place) not in failed):
-        return found
-    said = "; ".join(f"{place}: {why}" for place, why in failed.items())
-    raise CannotObserve("what the tailnet forwards", home.name, f"no VIP answers without it: {said}")
+    failed = _find_unreachable(home, places)
+    if reachable := tuple(place for place in places if _format_endpoint(place) not in failed):
+        return reachable
+    failures = "; ".join(f"{place}: {failure}" for place, failure in failed.items())
+    raise CannotObserve("what the tailnet forwards", home.name, f"no VIP answers without it: {failures}")
 
 
-def _failures(vantage: Vantage, places: Iterable[Place]) -> Mapping[str, NetworkFailure]:
-    tried = {_named(place): tcp.connect(vantage, *place, _CONNECT) for place in places}
-    return {name: outcome for name, outcome in tried.items() if isinstance(outcome, NetworkFailure)}
+def _find_unreachable(vantage: Vantage, places: Iterable[Place]) -> Mapping[str, NetworkFailure]:
+    outcomes = {_format_endpoint(place): tcp.connect(vantage, *place, _CONNECT_TIMEOUT) for place in places}
+    return {name: outcome for name, outcome in outcomes.items() if isinstance(outcome, NetworkFailure)}
 
 
-def _named(place: Place) -> str:
+def _format_endpoint(place: Place) -> str:
     return f"{place[0]}:{place[1]}"

@@ -64,7 +64,7 @@ _STATFS_SECONDS = 5
 _BROKEN = re.compile(r"no answer|Killed|Stale|I/O error|Input/output error|not connected|Host is down")
 """What the C libraries say of a file system whose server, daemon or disk is gone."""
 # /var/lib/kubelet/pods/UID/volumes/kubernetes.io~csi/pvc-1/mount
-_FOLDER_OF_THE_KUBELET = re.compile(r"/pods/[^/]+/volumes/kubernetes\.io~[^/]+/")
+_KUBELET_DIRECTORY = re.compile(r"/pods/[^/]+/volumes/kubernetes\.io~[^/]+/")
 _REFUSES_WRITES = frozenset({"ro", "emergency_ro", "shutdown"})
 _ESCAPED = re.compile(r"\\([0-7]{3})")
 
@@ -98,7 +98,7 @@ class Mounted:
 def declared(api: Api) -> dict[str, list[Mount]]:
     """Return the PVC mounts in all running containers, by node."""
     objects = snapshots.take(api, "Pod", "PersistentVolumeClaim", "PersistentVolume")
-    found = defaultdict[str, list[Mount]](list)
+    mounts_by_node = defaultdict[str, list[Mount]](list)
     for pod in running_pods(objects):
         claims = {
             volume["name"]: part(volume, "persistentVolumeClaim") for volume in parts(pod, "spec", "volumes")
@@ -113,20 +113,20 @@ def declared(api: Api) -> dict[str, list[Mount]]:
             for mount in parts(container, "volumeMounts") if running.get(container["name"]) else ():
                 if source := claims.get(mount["name"]):
                     claim = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), source["claimName"]))
-                    only_read = (
+                    read_only = (
                         mount.get("readOnly") or source.get("readOnly") or _is_read_only(objects, claim)
                     )
-                    found[pod["spec"]["nodeName"]].append(
+                    mounts_by_node[pod["spec"]["nodeName"]].append(
                         Mount(
                             Ref("PersistentVolumeClaim", namespace_of(pod), source["claimName"]),
                             ref_of(pod),
                             container["name"],
                             running[container["name"]].rpartition("/")[2],
                             posixpath.normpath(posixpath.join("/", mount["mountPath"])),
-                            writable=not only_read,
+                            writable=not read_only,
                         )
                     )
-    return dict(found)
+    return dict(mounts_by_node)
 
 
 def _is_read_only(objects: Objects, claim: JsonObject) -> bool:
@@ -145,11 +145,15 @@ def observed(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
     One is left out if its container has ended meanwhile, or if its path leads through a symbolic link.
     """
     words = (word for mount in mounts for word in (mount.container_id, mount.path))
-    done = node.run(("/bin/sh", "-c", _SCRIPT, "sh", *words), timeout=30.0 + _STATFS_SECONDS * len(mounts))
-    answers = re.split(r"^container\n", done.stdout, flags=re.MULTILINE)[1:]
-    if done.returncode or len(answers) != len(mounts):
-        raise CannotObserve("the PVC mounts", node.name, done.stderr.strip() or "some mounts could not be read")
-    return [found for mount, answer in zip(mounts, answers, strict=True) if (found := parsed(mount, answer))]
+    process = node.run(("/bin/sh", "-c", _SCRIPT, "sh", *words), timeout=30.0 + _STATFS_SECONDS * len(mounts))
+    answers = re.split(r"^container\n", process.stdout, flags=re.MULTILINE)[1:]
+    if process.returncode or len(answers) != len(mounts):
+        raise CannotObserve(
+            "the PVC mounts", node.name, process.stderr.strip() or "some mounts could not be read"
+        )
+    return [
+        actual for mount, answer in zip(mounts, answers, strict=True) if (actual := parsed(mount, answer))
+    ]
 
 
 def parsed(mount: Mount, answer: str) -> Mounted | None:
@@ -157,33 +161,39 @@ def parsed(mount: Mount, answer: str) -> Mounted | None:
     *lines, last = answer.splitlines() or [""]
     # A later mount hides an earlier one at the same place.
     for fields in (line.split(" ") for line in reversed(lines)):
-        _, _, _, root, point, options, *_, of_file_system = map(_unescaped, fields)
+        _, _, _, root, point, options, *_, fs_options = map(_unescape, fields)
         if point.removesuffix("//deleted") == mount.path:
-            every = frozenset(f"{options},{of_file_system}".split(","))
-            return Mounted(mount, root, every, last.removeprefix("statfs "))
+            all_options = frozenset(f"{options},{fs_options}".split(","))
+            return Mounted(mount, root, all_options, last.removeprefix("statfs "))
     return None
 
 
-def _unescaped(field: str) -> str:
+def _unescape(field: str) -> str:
     return _ESCAPED.sub(lambda octal: chr(int(octal[1], 8)), field)
 
 
 def findings(mounted: Sequence[Mounted]) -> Iterator[Finding]:
     """Yield the PVCs whose containers write somewhere else, or cannot write."""
-    for found in mounted:
-        mount = found.mount
+    for actual in mounted:
+        mount = actual.mount
         where = f"{mount.path} in the container {mount.container} of {mount.pod}"
         save_first = f"Copy the container's data out of {mount.pod} first, then restart the pod."
-        if _FOLDER_OF_THE_KUBELET.search(found.root):
-            message = f"{where} is a plain node directory, not the volume; its files will be lost with the pod"
-            yield Finding.of(
-                VOLUME_NOT_MOUNTED, mount.claim, message, f"the directory is {found.root}", remediation=save_first
+        if _KUBELET_DIRECTORY.search(actual.root):
+            message = (
+                f"{where} is a plain node directory, not the volume; its files will be lost with the pod"
             )
-        elif found.root.endswith("//deleted"):
+            yield Finding.of(
+                VOLUME_NOT_MOUNTED,
+                mount.claim,
+                message,
+                f"the directory is {actual.root}",
+                remediation=save_first,
+            )
+        elif actual.root.endswith("//deleted"):
             message = f"the folder behind {where} was deleted"
             yield Finding.of(VOLUME_FOLDER_DELETED, mount.claim, message)
-        elif _BROKEN.search(found.statfs):
-            message = f"the file system at {where} does not work: {found.statfs}"
+        elif _BROKEN.search(actual.statfs):
+            message = f"the file system at {where} does not work: {actual.statfs}"
             yield Finding.of(VOLUME_STALE, mount.claim, message)
-        elif mount.writable and found.options & _REFUSES_WRITES:
+        elif mount.writable and actual.options & _REFUSES_WRITES:
             yield Finding.of(VOLUME_READ_ONLY, mount.claim, f"{where} is read-only")

@@ -33,15 +33,17 @@ _SECTOR_BYTES = 512
 
 def of_lvm(node: Vantage, name: str) -> list[Level]:
     """Return the data and the metadata of a node's thin pools, in 30 seconds at most. Raises CannotObserve."""
-    done = node.run(("/bin/sh", "-c", _SCRIPT), timeout=30.0)
-    if done.returncode:
-        raise CannotObserve("the thin pools", node.name, done.stderr.strip() or f"status {done.returncode}")
-    for line in done.stdout.splitlines():
+    process = node.run(("/bin/sh", "-c", _SCRIPT), timeout=30.0)
+    if process.returncode:
+        raise CannotObserve(
+            "the thin pools", node.name, process.stderr.strip() or f"status {process.returncode}"
+        )
+    for line in process.stdout.splitlines():
         if line.strip() and not _STATUS.match(line):
             raise CannotObserve(
                 "the thin pools", node.name, f"dmsetup printed {line[:80]!r}, which is not a pool status"
             )
-    return list(of_status(name, done.stdout))
+    return list(of_status(name, process.stdout))
 
 
 def of_status(node: str, status: str) -> Iterator[Level]:

@@ -32,7 +32,7 @@ _CREATORS = {
 """The kinds that create Secrets: API group, plural, and their operator's service in the inventory."""
 _OPERATOR = r"(.+-)?{}(-(controller|webhook|cainjector|cert-controller))?"
 """The workloads of an operator's own chart. Its add-ons, such as cert-manager-webhook-pdns, depend on it."""
-_OF_FLUX = {
+_FLUX_KINDS = {
     "HelmRelease": ("helm.toolkit.fluxcd.io", "helmreleases", ("valuesFrom",)),
     "Kustomization": ("kustomize.toolkit.fluxcd.io", "kustomizations", ("postBuild", "substituteFrom")),
 }
@@ -56,18 +56,18 @@ class Needs:
 
     def workloads(self, namespace: str) -> tuple[str, ...]:
         """Return the workloads of a namespace that have dependencies, sorted."""
-        starts = tuple(f"{kind} {namespace}/" for kind in _WORKLOADS)
-        return tuple(sorted(one for one in self.of if one.startswith(starts)))
+        prefixes = tuple(f"{kind} {namespace}/" for kind in _WORKLOADS)
+        return tuple(sorted(name for name in self.of if name.startswith(prefixes)))
 
     def reach(self, start: str) -> frozenset[str]:
         """Return the direct and indirect dependencies of an object."""
-        found: set[str] = set()
-        ahead = [start]
-        while ahead:
-            new = self.of.get(ahead.pop(), frozenset()) - found
-            found |= new
-            ahead += new
-        return frozenset(found)
+        reached: set[str] = set()
+        pending = [start]
+        while pending:
+            new = self.of.get(pending.pop(), frozenset()) - reached
+            reached |= new
+            pending += new
+        return frozenset(reached)
 
     def __str__(self) -> str:
         cycle = " needs ".join(self.cycle) or "no cycle"
@@ -81,56 +81,60 @@ def needs(api: Api, namespaces: Mapping[str, str]) -> Needs:
         for kind, plural in _WORKLOADS.items()
         for item in api.list(f"the {plural}", f"/apis/apps/v1/{plural}")
     ]
-    found: defaultdict[str, set[str]] = defaultdict(set)
+    graph: defaultdict[str, set[str]] = defaultdict(set)
     for edges in (
-        _of_workloads(workloads),
-        _of_creators(api, workloads, namespaces),
-        _of_stores(api, workloads),
-        _of_issuers(api),
-        _of_flux(api, workloads),
+        _list_workload_edges(workloads),
+        _list_creator_edges(api, workloads, namespaces),
+        _list_store_edges(api, workloads),
+        _list_issuer_edges(api),
+        _list_flux_edges(api, workloads),
     ):
         for name, needed in edges:
-            found[name].add(needed)
-    return Needs({name: frozenset(needed) for name, needed in found.items()})
+            graph[name].add(needed)
+    return Needs({name: frozenset(needed) for name, needed in graph.items()})
 
 
-def _of_workloads(workloads: list[tuple[str, JsonObject]]) -> Edges:
+def _list_workload_edges(workloads: list[tuple[str, JsonObject]]) -> Edges:
     for kind, item in workloads:
         for secret in sorted(secrets_of(part(item, "spec", "template", "spec"), optional=False)):
-            yield _name(kind, item), f"Secret {part(item, 'metadata')['namespace']}/{secret}"
+            yield _format_name(kind, item), f"Secret {part(item, 'metadata')['namespace']}/{secret}"
 
 
-def _of_flux(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
-    for kind, (group, plural, field) in _OF_FLUX.items():
-        for item in _all(api, group, plural):
+def _list_flux_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
+    for kind, (group, plural, field) in _FLUX_KINDS.items():
+        for item in _list_custom_resources(api, group, plural):
             namespace, name = part(item, "metadata")["namespace"], part(item, "metadata")["name"]
             references = parts(item, "spec", *field)
             secrets = [
-                one["name"] for one in references if one.get("kind") == "Secret" and not one.get("optional")
+                reference["name"]
+                for reference in references
+                if reference.get("kind") == "Secret" and not reference.get("optional")
             ]
-            yield from ((_name(kind, item), f"Secret {namespace}/{secret}") for secret in secrets)
+            yield from ((_format_name(kind, item), f"Secret {namespace}/{secret}") for secret in secrets)
             labels = {f"{group}/namespace": namespace, f"{group}/name": name}.items()
-            for of, workload in workloads if secrets else ():
+            for workload_kind, workload in workloads if secrets else ():
                 if labels <= part(workload, "metadata", "labels").items():
-                    yield _name(of, workload), _name(kind, item)
+                    yield _format_name(workload_kind, workload), _format_name(kind, item)
 
 
-def _of_creators(api: Api, workloads: list[tuple[str, JsonObject]], namespaces: Mapping[str, str]) -> Edges:
+def _list_creator_edges(
+    api: Api, workloads: list[tuple[str, JsonObject]], namespaces: Mapping[str, str]
+) -> Edges:
     for kind, (group, plural, service) in _CREATORS.items():
         operators = [
-            _name(of, item)
-            for of, item in workloads
+            _format_name(workload_kind, item)
+            for workload_kind, item in workloads
             if part(item, "metadata")["namespace"] == namespaces.get(service)
             and re.fullmatch(_OPERATOR.format(service), part(item, "metadata")["name"])
         ]
-        for item in _all(api, group, plural):
-            creator, namespace = _name(kind, item), part(item, "metadata")["namespace"]
-            yield f"Secret {namespace}/{_created(kind, item)}", creator
+        for item in _list_custom_resources(api, group, plural):
+            creator, namespace = _format_name(kind, item), part(item, "metadata")["namespace"]
+            yield f"Secret {namespace}/{_get_target_secret(kind, item)}", creator
             yield from ((creator, operator) for operator in operators)
             yield from ((creator, source) for source in _sources(kind, item))
 
 
-def _created(kind: str, item: JsonObject) -> str:
+def _get_target_secret(kind: str, item: JsonObject) -> str:
     name = str(part(item, "metadata")["name"])
     names = {
         "Certificate": part(item, "spec").get("secretName"),
@@ -143,75 +147,76 @@ def _sources(kind: str, item: JsonObject) -> Iterator[str]:
     namespace, spec = part(item, "metadata")["namespace"], part(item, "spec")
     reference = part(spec, {"Certificate": "issuerRef", "ExternalSecret": "secretStoreRef"}.get(kind, ""))
     if reference.get("name"):
-        of = reference.get("kind") or {"Certificate": "Issuer"}.get(kind, "SecretStore")
-        yield f"{of} {reference['name'] if of.startswith('Cluster') else f'{namespace}/' + reference['name']}"
+        source_kind = reference.get("kind") or {"Certificate": "Issuer"}.get(kind, "SecretStore")
+        yield f"{source_kind} {reference['name'] if source_kind.startswith('Cluster') else f'{namespace}/' + reference['name']}"
 
 
-def _of_stores(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
+def _list_store_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
     services = {
-        (part(one, "metadata")["namespace"], part(one, "metadata")["name"]): one
-        for one in api.list("the services", "/api/v1/services")
+        (part(service, "metadata")["namespace"], part(service, "metadata")["name"]): service
+        for service in api.list("the services", "/api/v1/services")
     }
     for kind, plural in (("ClusterSecretStore", "clustersecretstores"), ("SecretStore", "secretstores")):
-        for item in _all(api, "external-secrets.io", plural):
+        for item in _list_custom_resources(api, "external-secrets.io", plural):
             vault = part(item, "spec", "provider", "vault")
             name, _, rest = (urlsplit(str(vault.get("server") or "")).hostname or "").partition(".")
             service = services.get((rest.partition(".")[0], name))
             yield from (
-                (_name(kind, item), server) for server in (_behind(service, workloads) if service else ())
+                (_format_name(kind, item), server)
+                for server in (_list_backends(service, workloads) if service else ())
             )
             for secret in _references(vault):
-                yield _name(kind, item), secret
+                yield _format_name(kind, item), secret
 
 
-def _behind(service: JsonObject, workloads: list[tuple[str, JsonObject]]) -> Iterator[str]:
+def _list_backends(service: JsonObject, workloads: list[tuple[str, JsonObject]]) -> Iterator[str]:
     """Yield the workloads that a Service selects."""
     selector, namespace = part(service, "spec", "selector").items(), part(service, "metadata")["namespace"]
     for kind, item in workloads:
         labels = part(item, "spec", "template", "metadata", "labels").items()
         if selector and part(item, "metadata")["namespace"] == namespace and selector <= labels:
-            yield _name(kind, item)
+            yield _format_name(kind, item)
 
 
 def _references(value: Any) -> Iterator[str]:
     """Yield the Secrets with a namespace that a store authenticates with, or verifies servers with."""
     if isinstance(value, dict):
-        one = cast("JsonObject", value)
+        reference = cast("JsonObject", value)
         if (
-            one.get("namespace")
-            and one.get("name")
-            and one.get("type", "Secret") == "Secret"
-            and one.get("key")
+            reference.get("namespace")
+            and reference.get("name")
+            and reference.get("type", "Secret") == "Secret"
+            and reference.get("key")
         ):
-            yield f"Secret {one['namespace']}/{one['name']}"
-        for inner in one.values():
+            yield f"Secret {reference['namespace']}/{reference['name']}"
+        for inner in reference.values():
             yield from _references(inner)
 
 
-def _of_issuers(api: Api) -> Edges:
+def _list_issuer_edges(api: Api) -> Edges:
     wanted = [
-        (part(one, "metadata")["namespace"], part(one, "spec").get("secretName"))
-        for one in _certificates(api)
+        (part(certificate, "metadata")["namespace"], part(certificate, "spec").get("secretName"))
+        for certificate in _certificates(api)
     ]
-    for item in _all(api, "cert-manager.io", "clusterissuers"):
+    for item in _list_custom_resources(api, "cert-manager.io", "clusterissuers"):
         secret = part(item, "spec", "ca").get("secretName")
         # The namespace for cluster resources is a flag of cert-manager; the Certificate of the Secret shows it.
         for namespace in (namespace for namespace, name in wanted if secret and name == secret):
-            yield _name("ClusterIssuer", item), f"Secret {namespace}/{secret}"
+            yield _format_name("ClusterIssuer", item), f"Secret {namespace}/{secret}"
 
 
 def _certificates(api: Api) -> list[JsonObject]:
-    return _all(api, "cert-manager.io", "certificates")
+    return _list_custom_resources(api, "cert-manager.io", "certificates")
 
 
-def _all(api: Api, group: str, plural: str) -> list[JsonObject]:
+def _list_custom_resources(api: Api, group: str, plural: str) -> list[JsonObject]:
     """Return all objects of a kind; none without its CRD."""
     served = api.get(f"the group {group}", f"/apis/{group}", optional=True)
     version = part(served or {}, "preferredVersion").get("groupVersion")
     return api.list(f"the {plural}", f"/apis/{version}/{plural}") if version else []
 
 
-def _name(kind: str, item: JsonObject) -> str:
+def _format_name(kind: str, item: JsonObject) -> str:
     metadata = part(item, "metadata")
     return (
         f"{kind} {metadata['namespace']}/{metadata['name']}"

@@ -50,7 +50,7 @@ class Container:
 
     def runs(self, product: str) -> bool:
         """Whether the container runs this product from `IMAGES`."""
-        return _is_of(self.image, product)
+        return _is_product_image(self.image, product)
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,27 +66,27 @@ class Running:
 
     def runs(self, product: str) -> bool:
         """Whether one of its containers is of a product in `IMAGES`."""
-        return any(_is_of(each, product) for each in self.images)
+        return any(_is_product_image(image, product) for image in self.images)
 
     def container(self, product: str) -> Container:
         """Return the container of a product that it runs."""
-        return next(each for each in self.containers if each.runs(product))
+        return next(container for container in self.containers if container.runs(product))
 
     def __str__(self) -> str:
-        has = (*self.images, *sorted(self.volumes), *["a graphics device"] * self.graphics)
-        return f"Pod {self.namespace}/{self.name}: {', '.join(has)}"
+        details = (*self.images, *sorted(self.volumes), *["a graphics device"] * self.graphics)
+        return f"Pod {self.namespace}/{self.name}: {', '.join(details)}"
 
 
 def ready_pods(api: Api, product: str) -> tuple[Running, ...]:
     """Return the ready pods of a product in `IMAGES`, using two list requests. Raises CannotObserve."""
     exports = {
-        f"claim {claim.get('namespace')}/{claim.get('name')}": _export(part(each, "spec"))
-        for each in api.list("the PersistentVolumes", "/api/v1/persistentvolumes")
-        if (claim := part(each, "spec", "claimRef"))
+        f"claim {claim.get('namespace')}/{claim.get('name')}": _format_nfs_export(part(volume, "spec"))
+        for volume in api.list("the PersistentVolumes", "/api/v1/persistentvolumes")
+        if (claim := part(volume, "spec", "claimRef"))
     }
     pods = api.list("the pods", "/api/v1/pods", labelSelector=NOT_OURS)
-    found = (_running(each, exports) for each in pods if _is_ready(each))
-    return tuple(each for each in found if each.runs(product))
+    running_pods = (_parse_pod(pod, exports) for pod in pods if _is_ready(pod))
+    return tuple(pod for pod in running_pods if pod.runs(product))
 
 
 def ready_pod(api: Api, product: str) -> Running:
@@ -96,18 +96,20 @@ def ready_pod(api: Api, product: str) -> Running:
     raise CannotObserve(product, api.vantage.name, "it has no ready pod")
 
 
-def _is_of(image: str, product: str) -> bool:
+def _is_product_image(image: str, product: str) -> bool:
     return re.search(rf"(^|/)({IMAGES[product]})([:@][^/]*)?$", image) is not None
 
 
 def _is_ready(pod: JsonObject) -> bool:
     conditions = parts(pod, "status", "conditions")
-    is_ready = any((each.get("type"), each.get("status")) == ("Ready", "True") for each in conditions)
+    is_ready = any(
+        (condition.get("type"), condition.get("status")) == ("Ready", "True") for condition in conditions
+    )
     return is_ready and not part(pod, "metadata").get("deletionTimestamp")
 
 
-def _container(spec: JsonObject) -> Container:
-    ports = (int(each["containerPort"]) for each in parts(spec, "ports") if each.get("name") in _WEB)
+def _parse_container(spec: JsonObject) -> Container:
+    ports = (int(port["containerPort"]) for port in parts(spec, "ports") if port.get("name") in _WEB)
     context = part(spec, "securityContext")
     routes = bool(context.get("privileged")) or "NET_ADMIN" in (
         part(context, "capabilities").get("add") or ()
@@ -115,31 +117,35 @@ def _container(spec: JsonObject) -> Container:
     return Container(str(spec.get("name")), str(spec.get("image")), next(ports, None), routes)
 
 
-def _export(source: JsonObject) -> str:
+def _format_nfs_export(source: JsonObject) -> str:
     nfs = part(source, "nfs")
     return f"nfs {nfs.get('server')}:{nfs.get('path')}" if nfs else ""
 
 
-def _running(pod: JsonObject, exports: dict[str, str]) -> Running:
+def _parse_pod(pod: JsonObject, exports: dict[str, str]) -> Running:
     namespace, spec = pod["metadata"]["namespace"], part(pod, "spec")
-    sidecars = [each for each in parts(spec, "initContainers") if each.get("restartPolicy") == "Always"]
+    sidecars = [
+        container for container in parts(spec, "initContainers") if container.get("restartPolicy") == "Always"
+    ]
     containers, volumes = [*parts(spec, "containers"), *sidecars], parts(spec, "volumes")
-    devices = [name for each in containers for name in part(each, "resources", "limits")]
-    devices += [part(each, "hostPath").get("path", "") for each in volumes]
+    devices = [name for container in containers for name in part(container, "resources", "limits")]
+    devices += [part(volume, "hostPath").get("path", "") for volume in volumes]
     claims = [
         f"claim {namespace}/{name}"
-        for each in volumes
-        if (name := part(each, "persistentVolumeClaim").get("claimName"))
+        for volume in volumes
+        if (name := part(volume, "persistentVolumeClaim").get("claimName"))
     ]
     # Claims of two namespaces share files if their volumes are the same export.
-    kept = {*(exports.get(each) or each for each in claims), *map(_export, volumes)} - {""}
-    images = tuple(str(each.get("image")) for each in containers)
+    persistent = {*(exports.get(claim) or claim for claim in claims), *map(_format_nfs_export, volumes)} - {
+        ""
+    }
+    images = tuple(str(container.get("image")) for container in containers)
     graphics = any(map(_GRAPHICS.search, devices))
     return Running(
         namespace,
         pod["metadata"]["name"],
         images,
         graphics,
-        frozenset(kept),
-        tuple(map(_container, containers)),
+        frozenset(persistent),
+        tuple(map(_parse_container, containers)),
     )

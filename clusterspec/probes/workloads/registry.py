@@ -37,31 +37,35 @@ def images(
     parts = urlsplit(endpoint)
     api = f"{parts.scheme}://{parts.netloc}/api/v2.0"
     get = partial(http.get, vantage, verify=roots, timeout=timeout)
-    about = get(f"{api}/systeminfo")
-    if isinstance(about, NetworkFailure):
-        return about
-    if about.status != _OK or "auth_mode" not in (parsed(about.body) or {}):
-        return _names(get(f"{endpoint.rstrip('/')}/v2/_catalog?n=1000"))
+    system_info = get(f"{api}/systeminfo")
+    if isinstance(system_info, NetworkFailure):
+        return system_info
+    if system_info.status != _OK or "auth_mode" not in (parsed(system_info.body) or {}):
+        return _parse_repositories(get(f"{endpoint.rstrip('/')}/v2/_catalog?n=1000"))
     project = parts.path.removeprefix("/v2").strip("/")
-    found: set[str] = set()
+    repositories: set[str] = set()
     for page in range(1, _PAGES):
         query = f"page={page}&page_size={_PAGE}"
-        names = _names(get(f"{api}/projects/{quote(project)}/repositories?{query}"), project)
+        names = _parse_repositories(get(f"{api}/projects/{quote(project)}/repositories?{query}"), project)
         if isinstance(names, NetworkFailure):
             return names
-        found |= names
+        repositories |= names
         if len(names) < _PAGE:
             break
-    return frozenset(found)
+    return frozenset(repositories)
 
 
-def _names(reply: Response | NetworkFailure, project: str = "") -> frozenset[str] | NetworkFailure:
+def _parse_repositories(
+    reply: Response | NetworkFailure, project: str = ""
+) -> frozenset[str] | NetworkFailure:
     """Read a distribution registry's catalogue, or one page of the repositories of a project of Harbor's."""
     if isinstance(reply, NetworkFailure) or reply.status != _OK:
         return reply if isinstance(reply, NetworkFailure) else Malformed(str(reply))
     try:
         if project:
-            return frozenset(str(each["name"]).removeprefix(f"{project}/") for each in listed(reply.json()))
+            return frozenset(
+                str(repository["name"]).removeprefix(f"{project}/") for repository in listed(reply.json())
+            )
         return frozenset(map(str, reply.json()["repositories"] or ()))
     except (ValueError, TypeError, KeyError, AttributeError):
         return Malformed(str(reply))

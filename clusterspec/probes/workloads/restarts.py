@@ -24,9 +24,9 @@ _MISSING = re.compile(
 """All messages of a kubelet about a missing Secret or ConfigMap."""
 _EVENT_TTL = timedelta(hours=1)
 """The API server deletes Events after this time."""
-_PREPARED = frozenset({None, "PodInitializing", "ContainerCreating"})
+_STARTING_REASONS = frozenset({None, "PodInitializing", "ContainerCreating"})
 """Reasons of containers that are about to start."""
-_LACKS = ("Failed", "FailedMount")
+_MISSING_REASONS = ("Failed", "FailedMount")
 """Reasons of a kubelet's Events about a missing Secret or ConfigMap."""
 
 
@@ -93,10 +93,14 @@ class Container:
 
 def containers(api: Api) -> tuple[Container, ...]:
     """Return the containers and init containers of all pods, sorted."""
-    found = [
-        one for item in api.list("the pods of all namespaces", "/api/v1/pods") for one in _containers(item)
+    all_containers = [
+        container
+        for item in api.list("the pods of all namespaces", "/api/v1/pods")
+        for container in _parse_containers(item)
     ]
-    return tuple(sorted(found, key=lambda one: (one.namespace, one.pod, one.name)))
+    return tuple(
+        sorted(all_containers, key=lambda container: (container.namespace, container.pod, container.name))
+    )
 
 
 def waited_for(api: Api, namespace: str = "") -> tuple[WaitedFor, ...]:
@@ -104,21 +108,23 @@ def waited_for(api: Api, namespace: str = "") -> tuple[WaitedFor, ...]:
 
     They are found in Events, which the API server deletes after an hour.
     """
-    asked = (one for one in events(api, namespace) if one.reason in _LACKS)
-    found = {
-        WaitedFor(one.subject.removeprefix("Pod/"), missing, one.message)
-        for one in asked
-        if (missing := _missing(one.message)) is not None
+    failures = (event for event in events(api, namespace) if event.reason in _MISSING_REASONS)
+    waits = {
+        WaitedFor(event.subject.removeprefix("Pod/"), missing, event.message)
+        for event in failures
+        if (missing := _parse_missing(event.message)) is not None
     }
-    return tuple(sorted(found, key=str))
+    return tuple(sorted(waits, key=str))
 
 
 def waiting(api: Api) -> tuple[Waiting, ...]:
     """Return the containers that cannot start, and the pods that cannot be scheduled, sorted."""
-    found = [
-        one for item in api.list("the pods of all namespaces", "/api/v1/pods") for one in _held_back(item)
+    blocked = [
+        container
+        for item in api.list("the pods of all namespaces", "/api/v1/pods")
+        for container in _find_waiting(item)
     ]
-    return tuple(sorted(found, key=str))
+    return tuple(sorted(blocked, key=str))
 
 
 def backed_off(api: Api, since: datetime) -> tuple[str, ...]:
@@ -131,31 +137,33 @@ def backed_off(api: Api, since: datetime) -> tuple[str, ...]:
 
     """
     if datetime.now(UTC) - since > _EVENT_TTL:
-        why = f"the API server deletes Events after {_EVENT_TTL}, and {since:%H:%M:%S} is longer ago"
-        raise CannotObserve("the BackOff events", api.vantage.name, why)
-    late = (one for one in events(api) if one.reason == "BackOff" and one.last >= since)
-    return tuple(sorted({f"{one.subject.removeprefix('Pod/')}: {one.message}" for one in late}))
+        reason = f"the API server deletes Events after {_EVENT_TTL}, and {since:%H:%M:%S} is longer ago"
+        raise CannotObserve("the BackOff events", api.vantage.name, reason)
+    backoffs = (event for event in events(api) if event.reason == "BackOff" and event.last >= since)
+    return tuple(sorted({f"{event.subject.removeprefix('Pod/')}: {event.message}" for event in backoffs}))
 
 
-def _missing(message: str) -> Missing | None:
-    found = _MISSING.search(message)
-    if found is None:
+def _parse_missing(message: str) -> Missing | None:
+    match = _MISSING.search(message)
+    if match is None:
         return None
-    of = str(found["whole"] or found["part"] or found["volume"]).lower()
-    return Missing("Secret" if of == "secret" else "ConfigMap", found["name"] or found["of"] or "")
+    kind = str(match["whole"] or match["part"] or match["volume"]).lower()
+    return Missing("Secret" if kind == "secret" else "ConfigMap", match["name"] or match["of"] or "")
 
 
-def _held_back(item: JsonObject) -> Iterator[Waiting]:
+def _find_waiting(item: JsonObject) -> Iterator[Waiting]:
     metadata, status = part(item, "metadata"), part(item, "status")
     namespace, pod = metadata["namespace"], metadata["name"]
-    for one in _statuses(item):
-        why = part(one, "state", "waiting")
-        if why and why.get("reason") not in _PREPARED:
-            message = why.get("message") or ""
-            yield Waiting(namespace, pod, one["name"], str(why.get("reason", "")), _missing(message), message)
-    for one in parts(status, "conditions"):
-        if one.get("type") == "PodScheduled" and one.get("status") == "False":
-            yield Waiting(namespace, pod, "", one.get("reason") or "", message=one.get("message") or "")
+    for entry in _statuses(item):
+        state = part(entry, "state", "waiting")
+        if state and state.get("reason") not in _STARTING_REASONS:
+            message = state.get("message") or ""
+            yield Waiting(
+                namespace, pod, entry["name"], str(state.get("reason", "")), _parse_missing(message), message
+            )
+    for entry in parts(status, "conditions"):
+        if entry.get("type") == "PodScheduled" and entry.get("status") == "False":
+            yield Waiting(namespace, pod, "", entry.get("reason") or "", message=entry.get("message") or "")
 
 
 def _statuses(item: JsonObject) -> list[JsonObject]:
@@ -163,16 +171,20 @@ def _statuses(item: JsonObject) -> list[JsonObject]:
     return [*parts(status, "initContainerStatuses"), *parts(status, "containerStatuses")]
 
 
-def _containers(item: JsonObject) -> list[Container]:
+def _parse_containers(item: JsonObject) -> list[Container]:
     metadata = part(item, "metadata")
     return [
         Container(
-            metadata["namespace"], metadata["name"], one["name"], one.get("restartCount", 0), _last(one)
+            metadata["namespace"],
+            metadata["name"],
+            status["name"],
+            status.get("restartCount", 0),
+            _describe_last_exit(status),
         )
-        for one in _statuses(item)
+        for status in _statuses(item)
     ]
 
 
-def _last(container: JsonObject) -> str:
+def _describe_last_exit(container: JsonObject) -> str:
     ended = part(container, "lastState", "terminated")
     return f"{ended.get('reason', 'ended')} ({ended.get('exitCode', '?')})" if ended else ""

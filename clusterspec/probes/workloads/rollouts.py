@@ -103,8 +103,8 @@ class ApiService:
 
 def rollouts(api: Api, selector: str = "") -> tuple[Rollout, ...]:
     """Return all Deployments, DaemonSets and StatefulSets, sorted. selector: by labels."""
-    found = [rollout_of(kind, item) for kind, item in _workloads(api, selector)]
-    return tuple(sorted(found, key=lambda one: (one.namespace, one.kind, one.name)))
+    workloads = [rollout_of(kind, item) for kind, item in _list_workloads(api, selector)]
+    return tuple(sorted(workloads, key=lambda rollout: (rollout.namespace, rollout.kind, rollout.name)))
 
 
 def next_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
@@ -116,19 +116,19 @@ def next_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
     """
     jobs = api.list("the cronjobs", "/apis/batch/v1/cronjobs", labelSelector=selector)
     due = (
-        ("CronJob", {**one, "spec": part(one, "spec", "jobTemplate", "spec")})
-        for one in jobs
-        if not part(one, "spec").get("suspend")
+        ("CronJob", {**cronjob, "spec": part(cronjob, "spec", "jobTemplate", "spec")})
+        for cronjob in jobs
+        if not part(cronjob, "spec").get("suspend")
     )
-    return tuple(_next_pod(api, kind, item) for kind, item in (*_workloads(api, selector), *due))
+    return tuple(_dry_run_pod(api, kind, item) for kind, item in (*_list_workloads(api, selector), *due))
 
 
 def budgets(api: Api, selector: str = "") -> tuple[Budget, ...]:
     """Return the PodDisruptionBudgets. selector: by labels."""
-    found = api.list(
+    resources = api.list(
         "the PodDisruptionBudgets", "/apis/policy/v1/poddisruptionbudgets", labelSelector=selector
     )
-    return tuple(map(budget_of, found))
+    return tuple(map(budget_of, resources))
 
 
 def budget_of(item: JsonObject) -> Budget:
@@ -144,11 +144,11 @@ def budget_of(item: JsonObject) -> Budget:
 
 def api_services(api: Api) -> tuple[ApiService, ...]:
     """Return the aggregated APIs, without those of the API server itself."""
-    found = api.list("the APIServices", "/apis/apiregistration.k8s.io/v1/apiservices")
-    return tuple(_api_service(item) for item in found if part(item, "spec", "service"))
+    resources = api.list("the APIServices", "/apis/apiregistration.k8s.io/v1/apiservices")
+    return tuple(_parse_api_service(item) for item in resources if part(item, "spec", "service"))
 
 
-def _workloads(api: Api, selector: str) -> Iterable[tuple[str, JsonObject]]:
+def _list_workloads(api: Api, selector: str) -> Iterable[tuple[str, JsonObject]]:
     for kind, plural in _KINDS.items():
         for item in api.list(f"the {plural}", f"/apis/apps/v1/{plural}", labelSelector=selector):
             yield kind, item
@@ -162,10 +162,10 @@ def rollout_of(kind: str, item: JsonObject) -> Rollout:
     )
 
 
-def _next_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
+def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     metadata, template = part(item, "metadata"), part(item, "spec", "template")
     what = f"{kind} {metadata['namespace']}/{metadata['name']}"
-    claims = [part(one, "metadata")["name"] for one in parts(item, "spec", "volumeClaimTemplates")]
+    claims = [part(claim, "metadata")["name"] for claim in parts(item, "spec", "volumeClaimTemplates")]
     # The controller lets a PVC replace the template's volume of the same name.
     kept = (volume for volume in parts(template, "spec", "volumes") if volume.get("name") not in claims)
     # Only a PVC can be a raw block device. Admission does not ask whether it exists.
@@ -191,17 +191,22 @@ def _next_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     # A webhook chooses the status of its denial.
     if not (reply.status in _REFUSED or _WEBHOOK.search(message)) or "cannot create resource" in message:
         raise CannotObserve(f"the next pod of {what}", api.vantage.name, refusal(reply))
-    return NextPod(what, message or refusal(reply), _first(_QUOTA, message), _first(_WEBHOOK, message))
+    return NextPod(
+        what,
+        message or refusal(reply),
+        _find_first_group(_QUOTA, message),
+        _find_first_group(_WEBHOOK, message),
+    )
 
 
-def _first(pattern: re.Pattern[str], text: str) -> str:
-    found = pattern.search(text)
-    return found[1] if found else ""
+def _find_first_group(pattern: re.Pattern[str], text: str) -> str:
+    match = pattern.search(text)
+    return match[1] if match else ""
 
 
-def _api_service(item: JsonObject) -> ApiService:
+def _parse_api_service(item: JsonObject) -> ApiService:
     service = part(item, "spec", "service")
-    conditions = {one["type"]: one for one in parts(item, "status", "conditions")}
+    conditions = {condition["type"]: condition for condition in parts(item, "status", "conditions")}
     state = part(conditions, "Available")
     return ApiService(
         part(item, "metadata")["name"],

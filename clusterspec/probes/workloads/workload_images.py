@@ -21,8 +21,8 @@ _DIGITS = 12
 def image_of(api: Api, namespace: str, daemonset: str) -> str:
     """Return the image of a DaemonSet's first container. Raises CannotObserve also without such a DaemonSet."""
     what = f"the image of DaemonSet {namespace}/{daemonset}"
-    found = api.get(what, f"/apis/apps/v1/namespaces/{namespace}/daemonsets/{daemonset}") or {}
-    containers = parts(found, "spec", "template", "spec", "containers")
+    resource = api.get(what, f"/apis/apps/v1/namespaces/{namespace}/daemonsets/{daemonset}") or {}
+    containers = parts(resource, "spec", "template", "spec", "containers")
     if not containers:
         raise CannotObserve(what, api.vantage.name, "it has no container")
     return str(containers[0]["image"])
@@ -41,11 +41,14 @@ def on_nodes(api: Api) -> frozenset[str]:
 
 def running(api: Api) -> Mapping[str, str]:
     """Return tag and digest of the images that pods run, by repository: "1.24 3f1c0a9be2d4". Raises CannotObserve."""
-    found: dict[str, set[str]] = {}
+    by_repository: dict[str, set[str]] = {}
     for pod in api.list("the pods of all namespaces", "/api/v1/pods"):
-        named = {each["name"]: _IMAGE.match(each["image"]) for each in parts(pod, "spec", "containers")}
+        images = {
+            container["name"]: _IMAGE.match(container["image"])
+            for container in parts(pod, "spec", "containers")
+        }
         for status in parts(pod, "status", "containerStatuses"):
-            image, digest = named.get(status["name"]), status.get("imageID", "").rpartition("sha256:")[2]
+            image, digest = images.get(status["name"]), status.get("imageID", "").rpartition("sha256:")[2]
             if image and digest:
-                found.setdefault(image[1], set()).add(f"{image[2] or ''} {digest[:_DIGITS]}".lstrip())
-    return {name: ", ".join(sorted(each)) for name, each in sorted(found.items())}
+                by_repository.setdefault(image[1], set()).add(f"{image[2] or ''} {digest[:_DIGITS]}".lstrip())
+    return {name: ", ".join(sorted(versions)) for name, versions in sorted(by_repository.items())}
