@@ -90,7 +90,8 @@ def _executor_url(url: str) -> str:
     url_parts = urlsplit(url)
     slug = _FLOW.search(url_parts.path)
     name = slug.group("slug") if slug else ""
-    return f"{url_parts.scheme}://{url_parts.netloc}/api/v3/flows/executor/{name}/?query={quote(url_parts.query, safe='')}"
+    query = quote(url_parts.query, safe="")
+    return f"{url_parts.scheme}://{url_parts.netloc}/api/v3/flows/executor/{name}/?query={query}"
 
 
 def _fetch_challenge(walker: Walker, url: str) -> JsonObject | NetworkFailure:

@@ -148,7 +148,8 @@ def _sources(kind: str, item: JsonObject) -> Iterator[str]:
     reference = part(spec, {"Certificate": "issuerRef", "ExternalSecret": "secretStoreRef"}.get(kind, ""))
     if reference.get("name"):
         source_kind = reference.get("kind") or {"Certificate": "Issuer"}.get(kind, "SecretStore")
-        yield f"{source_kind} {reference['name'] if source_kind.startswith('Cluster') else f'{namespace}/' + reference['name']}"
+        prefix = "" if source_kind.startswith("Cluster") else f"{namespace}/"
+        yield f"{source_kind} {prefix}{reference['name']}"
 
 
 def _list_store_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
