@@ -86,7 +86,7 @@ def _follow_redirect(walker: Walker, url: str, host: str) -> Page | NetworkFailu
     return walker.follow(redirect, lambda location: host_of(location) != host)
 
 
-def _executor_url(url: str) -> str:
+def _build_executor_url(url: str) -> str:
     url_parts = urlsplit(url)
     slug = _FLOW.search(url_parts.path)
     name = slug.group("slug") if slug else ""
@@ -95,14 +95,14 @@ def _executor_url(url: str) -> str:
 
 
 def _fetch_challenge(walker: Walker, url: str) -> JsonObject | NetworkFailure:
-    answer = walker.get(_executor_url(url), {"Accept": "application/json"})
+    answer = walker.get(_build_executor_url(url), {"Accept": "application/json"})
     return _parse_challenge(walker.follow(answer, lambda location: "/api/v3/flows/" not in location))
 
 
 def _submit_answer(walker: Walker, url: str, answer: Mapping[str, Any]) -> JsonObject | NetworkFailure:
     token = next((cookie.value for cookie in walker.jar if cookie.name == _CSRF_COOKIE), None)
     headers = {_CSRF_HEADER: token} if token else {}
-    page = walker.post_json(_executor_url(url), answer, headers)
+    page = walker.post_json(_build_executor_url(url), answer, headers)
     return _parse_challenge(walker.follow(page, lambda location: "/api/v3/flows/" not in location))
 
 
