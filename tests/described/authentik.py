@@ -23,7 +23,7 @@ MODULES = {
     login: ("_FLOW =",),
     pages: ("_FLOWS =", "base = issuer.partition"),
     products: (),
-    settings: ("def of_keycloak", "def _users", "def ends_in_keycloak"),
+    settings: ("def of_keycloak", "def _read_users", "def ends_in_keycloak"),
     # The page of the setup is no part of the API.
     strangers: ("def keycloak", "yield visitor.may(", "def _setup_page_is_open"),
 }

@@ -17,7 +17,7 @@ MODULES = {
     pages: (),
     # These are for the lab's kind of registry, but for the reference that `make` returns.
     images: ("tags =", "manifests =", "if (found :=", 'return f"{self._host}/'),
-    registry: ('return _names(get(f"{endpoint',),
+    registry: ('return _parse_repositories(get(f"{endpoint',),
 }
 RECORDED = answers("harbor")
 _DONE = {"POST": 201, "PUT": 201, "DELETE": 200}

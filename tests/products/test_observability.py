@@ -304,7 +304,7 @@ def test_a_receiver_that_fails_is_a_finding_and_an_alert(tmp_path):
     [
         (["alertname=Noisy"], 1, None),
         (["severity=critical", 'node=~"worker0|worker1"'], 7, None),
-        (["alertname=Noisy"], 8, "7 d are allowed"),
+        (["alertname=Noisy"], 8, "the limit is 7 d"),
         (['alertname=~".+"'], 1, "that names no alert and no object"),
         (["severity=critical", "alertname!=Watchdog"], 1, "that names no alert and no object"),
     ],

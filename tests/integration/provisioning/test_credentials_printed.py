@@ -27,9 +27,9 @@ def test_it_is_read_anew_without_its_line_end_and_the_redactor_learns_it(tmp_pat
 @pytest.mark.parametrize(
     ("command", "said"),
     [
-        (("sh", "-c", f"echo {VALUE}; echo {VALUE} >&2; exit 3"), "`sh` ended with 3"),
+        (("sh", "-c", f"echo {VALUE}; echo {VALUE} >&2; exit 3"), "`sh` exited with code 3"),
         (("no-such-keyring",), "`no-such-keyring` cannot start"),
-        (("sh", "-c", f"echo {VALUE}; exec sleep 60"), "did not end within"),
+        (("sh", "-c", f"echo {VALUE}; exec sleep 60"), "did not finish within"),
         (("printf", r"\200\0\377"), "printed no text"),
         (("true",), "is empty"),
     ],

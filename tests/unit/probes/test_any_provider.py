@@ -185,7 +185,7 @@ def provider(accepts: Callable[[str], bool], refusal: Said, *, knows_prompt: boo
 def test_a_foreign_redirect_uri_is_refused(visit: Visit, refusal: Said, *, knows_prompt: bool) -> None:
     stranger = visit(provider(CALLBACK.__eq__, refusal, knows_prompt=knows_prompt))
     found = authorization.foreign_redirect(stranger, request())
-    assert str(found) == f"for the client 'app', {PROVIDER} refuses each"
+    assert str(found) == f"for the client 'app', {PROVIDER} refuses all foreign redirect URIs"
 
 
 @pytest.mark.parametrize(

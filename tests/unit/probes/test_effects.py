@@ -228,7 +228,7 @@ def test_firing_alerts_are_found_without_an_inventory():
     ]
     with pytest.raises(firing.Refused):
         firing.firing(WithoutPortForwarding(replicas, {path: answer(403, "")}))
-    with pytest.raises(CannotObserve, match="no list of alerts"):
+    with pytest.raises(CannotObserve, match="not a list of alerts"):
         firing.firing(WithoutPortForwarding(replicas, {path: answer(200, "{}")}))
 
 

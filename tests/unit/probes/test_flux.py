@@ -245,5 +245,5 @@ def test_reads_the_messages_that_a_website_got(api: Api, web: WebServer) -> None
         "ArtifactFailed",
     )
     web.replies[path] = 200, b"<html>"
-    with pytest.raises(CannotObserve, match="not a message of Flux"):
+    with pytest.raises(CannotObserve, match="not a Flux notification"):
         applied.messages(api, "apps", "website")

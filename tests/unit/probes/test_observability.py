@@ -169,8 +169,8 @@ def test_room_for_a_week_at_a_gibibyte_a_day(more, found):
 @pytest.mark.parametrize(
     ("config", "held", "found"),
     [
-        ("target: all", 19, ["it deletes nothing, holds 19.0 GiB of 20.0 GiB, and is full in 3 d"]),
-        ("limits_config: {max_query_lookback: 168h}", 19, ["it deletes nothing, holds 19.0 GiB"]),
+        ("target: all", 19, ["the store deletes nothing, holds 19.0 GiB of 20.0 GiB, and is full in 3 d"]),
+        ("limits_config: {max_query_lookback: 168h}", 19, ["the store deletes nothing, holds 19.0 GiB"]),
         ("target: all", 10, []),
         ("{compactor: {retention_enabled: true}, limits_config: {retention_period: 168h}}", 19, []),
     ],

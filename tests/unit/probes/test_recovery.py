@@ -243,7 +243,7 @@ def test_a_variable_that_was_written_later_is_compared_with_the_process(environm
 
 def test_a_value_that_was_emptied_is_called_empty():
     (found,) = changes.untried(values("", "2026-01-03T00:00:00Z"), {}, place(b64encode(b"URL=old").decode()))
-    assert found.message.endswith("the present one, which is empty")
+    assert found.message.endswith("the current value, which is empty")
 
 
 def test_an_earlier_run_tells_a_restored_file_from_a_changed_one():

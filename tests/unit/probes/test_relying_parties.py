@@ -149,7 +149,7 @@ def test_gitea_takes_a_token_when_the_password_was_generated_anew(app: Callable[
     assert gitea.account(at, HOST, "ada", token, at.roots) == Account(
         "ada", "ada@example.org", administrator=True, source=""
     )
-    with pytest.raises(CannotObserve, match=r"credential is refused \(401\).*generated anew.*access token"):
+    with pytest.raises(CannotObserve, match=r"credential is refused \(401\).*regenerated.*access token"):
         gitea.account(at, HOST, "ada", ADMIN, at.roots)
 
 

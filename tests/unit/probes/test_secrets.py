@@ -224,7 +224,7 @@ def test_lists_external_secrets(api: Api, operator: WebServer) -> None:
     assert str(client) == (
         "n/client from ClusterSecretStore/vault-backend: synced at 2026-11-24 21:00:00, every 1:30:00"
     )
-    assert str(password) == "n/password from Password/long: not synced (no condition Ready), never refreshed"
+    assert str(password) == "n/password from Password/long: not synced (no Ready condition), never refreshed"
 
 
 @pytest.mark.parametrize(
@@ -368,7 +368,7 @@ def test_sealing_needs_an_rsa_key() -> None:
             False,
             "its latest version was not processed yet; ",
         ),
-        ({}, False, "no condition Synced"),
+        ({}, False, "no Synced condition"),
     ],
 )
 def test_reads_whether_a_sealed_secret_is_decrypted(

@@ -92,10 +92,10 @@ def test_the_end_of_a_key(survey, web, written, end):
         ((500, b"Unauthorized"), "the API key is refused"),
         ((401, b"Unauthorized"), "the API key is refused"),
         ((404, JOINED_BY.encode()), "HTTP 404"),
-        ((200, b"<html>"), "no answer of Headscale 0.26"),
+        ((200, b"<html>"), "not from Headscale 0.26"),
         (
             (200, {"nodes": [{"id": "1", "name": "a", "preAuthKey": {"key": JOINED_BY}}]}),
-            "no answer of Headscale 0.26",
+            "not from Headscale 0.26",
         ),
     ],
 )

@@ -306,7 +306,7 @@ def test_reads_certificates(api: Api, web: WebServer) -> None:
         not_after=datetime(2026, 11, 24, 18, tzinfo=UTC),
         renewal=datetime(2026, 10, 24, 18, tzinfo=UTC),
     )
-    assert str(second) == "shop/b by Issuer/: not Ready (no condition Ready), revision 0"
+    assert str(second) == "shop/b by Issuer/: not Ready (no Ready condition), revision 0"
 
 
 def test_reads_requests_orders_and_challenges(api: Api, web: WebServer) -> None:
