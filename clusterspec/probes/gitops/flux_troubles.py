@@ -1,4 +1,4 @@
-"""Why Flux cannot reconcile an object, as one of a few kinds: its conditions have a wide reason and a long message."""
+"""Classify Flux reconciliation failures, whose conditions have generic reasons and long messages."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _BY_MESSAGE = (
         r"dial tcp|no such host|connection (refused|reset)|no route to host|i/o timeout|deadline exceeded|handshake",
     ),
 )
-"""Of the reasons GitOperationFailed and the like, whose message ends with that of the network or of git."""
+"""Patterns for reasons such as GitOperationFailed, whose message ends with a network or Git error."""
 _FETCHING = re.compile(
     r"GitOperationFailed|FetchFailed|AuthenticationFailed|IndexationFailed|OCI\w*Failed|BucketOp\w+"
 )
@@ -57,12 +57,14 @@ def trouble(reason: str, message: str) -> str:
     if reason in {"Progressing", "ProgressingWithRetry", "never reconciled"}:
         return ""
     if _FETCHING.fullmatch(reason):
-        return next((kind for kind, words in _BY_MESSAGE if re.search(words, message)), OTHER)
+        return next(
+            (kind for kind, message_pattern in _BY_MESSAGE if re.search(message_pattern, message)), OTHER
+        )
     return next(
         (
             kind
-            for kind, wanted, words in _BY_REASON
-            if re.fullmatch(wanted, reason) and re.search(words, message)
+            for kind, reason_pattern, message_pattern in _BY_REASON
+            if re.fullmatch(reason_pattern, reason) and re.search(message_pattern, message)
         ),
         OTHER,
     )

@@ -16,22 +16,22 @@ from clusterspec.probes.observability.servers import Server, loaded, span, total
 
 NOT_FIRING = Rule(
     "NotFiring",
-    summary="An alert does not fire although its cause is there.",
-    remediation="Check that its expression has a result: the metric exists, with these labels.",
+    summary="An alert does not fire although its condition is met.",
+    remediation="Check that the rule's expression returns data: the metric must exist with the expected labels.",
     failing="The rule for crashing pods reads a metric that nobody exports.",
     harmless="The alert fires, and a silence mutes it.",
 )
 NOT_SENT = Rule(
     "NotSent",
     summary="An alert fires in Prometheus, and does not reach Alertmanager.",
-    remediation="Correct `alerting` in its configuration.",
+    remediation="Correct `alerting` in the Prometheus configuration.",
     failing="Prometheus sends its alerts to a Service that has been renamed.",
     harmless="Alertmanager has the alert, and routes it to nobody.",
 )
 SILENCED = Rule(
     "Silenced",
-    summary="A silence mutes an alert that must be sent, names no alert and no object, or lasts too long.",
-    remediation="End the silence.",
+    summary="A silence mutes a required alert, is not limited to an alert or object, or lasts too long.",
+    remediation="Expire the silence.",
     failing="A silence mutes `severity=critical` for a year.",
     harmless="A silence mutes one alert of one node for two hours.",
 )
@@ -45,69 +45,73 @@ INHIBITED = Rule(
 ALERT_NOT_ROUTED = Rule(
     "AlertNotRouted",
     summary="An alert would not reach the receiver that is meant for it, or would reach another.",
-    remediation="Route them to a receiver that reaches a person.",
-    failing="Critical alerts end at the receiver `null`.",
-    harmless="Only Watchdog ends at the receiver `null`.",
+    remediation="Route the alerts to a receiver that reaches a person.",
+    failing="Critical alerts are routed to the `null` receiver.",
+    harmless="Only Watchdog is routed to the `null` receiver.",
     former_reasons=("NoRoute",),
 )
 RESOLVED_NOT_SENT = Rule(
     "ResolvedNotSent",
-    summary="A receiver would not be told when an alert ends.",
+    summary="A receiver would not be notified when an alert resolves.",
     remediation="Set send_resolved: true.",
     failing="The receiver of the scenario's alert has `send_resolved: false`.",
     harmless="Another receiver has that setting.",
 )
 CLUSTER_SPLIT = Rule(
     "ClusterSplit",
-    summary="A replica of Alertmanager does not know all the others.",
-    remediation="Read its log, and check that port 9094, TCP and UDP, passes between its pods.",
+    summary="An Alertmanager replica is not connected to all its peers.",
+    remediation="Read the Alertmanager log, and check that TCP and UDP port 9094 is open between its pods.",
     failing="A NetworkPolicy blocks port 9094 between two replicas.",
     harmless="There is one replica, and it has no peers.",
 )
 
 
-_OF_ALL = frozenset({"severity", "cluster", "prometheus", "prometheus_replica", "env", "environment"})
+_GENERIC_LABELS = frozenset({"severity", "cluster", "prometheus", "prometheus_replica", "env", "environment"})
 """Labels that name neither an alert nor its object."""
 _ANYTHING = "Zq7 any_value-0.9"
 
 
 def configuration(server: Server) -> JsonObject:
-    """Return the configuration in effect; it has no secret."""
+    """Return the active configuration, in which Alertmanager redacts secrets."""
     return loaded(part(server.json("/api/v2/status"), "config").get("original", ""))
 
 
 def alerts(server: Server, labels: Mapping[str, str]) -> list[JsonObject]:
-    """Return its alerts with these labels, also suppressed ones."""
-    found: list[JsonObject] = server.json("/api/v2/alerts")
-    return [one for one in found if labels.items() <= one["labels"].items()]
+    """Return the alerts with these labels, including suppressed alerts."""
+    all_alerts: list[JsonObject] = server.json("/api/v2/alerts")
+    return [alert for alert in all_alerts if labels.items() <= alert["labels"].items()]
 
 
 def not_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
-    """Yield that no alert of this name fires with these labels."""
-    if any(one.name == name and labels.items() <= one.labels.items() for one in rules.firing(prometheus)):
+    """Yield a finding if no alert of this name fires with these labels."""
+    if any(
+        alert.name == name and labels.items() <= alert.labels.items() for alert in rules.firing(prometheus)
+    ):
         return
-    if any(one["name"] == name for group in rules.groups(prometheus) for one in parts(group, "rules")):
-        yield Finding.of(NOT_FIRING, Ref("Alert", "", name), f"it does not fire{_for(labels)}")
+    if any(rule["name"] == name for group in rules.groups(prometheus) for rule in parts(group, "rules")):
+        yield Finding.of(
+            NOT_FIRING, Ref("Alert", "", name), f"the alert does not fire{_format_labels(labels)}"
+        )
     else:
-        yield _without_rule(name)
+        yield _report_missing_rule(name)
 
 
 def not_active(prometheus: Server, server: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
     """Yield why an alert that fires is not active in Alertmanager."""
-    found = alerts(server, {"alertname": name, **labels})
+    matching = alerts(server, {"alertname": name, **labels})
     # Alertmanager keeps an alert for minutes after it last heard of it.
-    known = parts(prometheus.json("/api/v1/alertmanagers"), "data", "activeAlertmanagers")
-    if not found or not known:
-        sent = ", ".join(one["url"] for one in known) or "no Alertmanager"
-        message = f"{name} fires, and does not reach {server.object}; alerts are sent to {sent}"
+    alertmanagers = parts(prometheus.json("/api/v1/alertmanagers"), "data", "activeAlertmanagers")
+    if not matching or not alertmanagers:
+        urls = ", ".join(endpoint["url"] for endpoint in alertmanagers) or "no Alertmanager"
+        message = f"{name} fires, and does not reach {server.object}; alerts are sent to {urls}"
         yield Finding.of(NOT_SENT, prometheus.object, message)
-    for status in (one["status"] for one in found):
+    for status in (alert["status"] for alert in matching):
         for silence in status.get("silencedBy") or ():
             yield Finding.of(
                 SILENCED,
                 Ref("Silence", "", silence),
-                f"it mutes {name}{_for(labels)}",
-                remediation=_expire(silence),
+                f"the silence mutes {name}{_format_labels(labels)}",
+                remediation=_format_expire_advice(silence),
             )
         if status.get("inhibitedBy"):
             yield Finding.of(INHIBITED, Ref("Alert", "", name), "another alert mutes it")
@@ -119,45 +123,48 @@ def inactive(prometheus: Server, server: Server, name: str) -> Iterable[Finding]
 
 
 def unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
-    """Yield each receiver at which critical alerts end although it sends nothing."""
+    """Yield a finding for each receiver that gets critical alerts but has no integration."""
     routes, lost = configuration(server), dict[str, set[str]]()
-    critical = [one for one in rules.alerting(prometheus) if one.labels.get("severity") == rules.CRITICAL]
+    critical = [rule for rule in rules.alerting(prometheus) if rule.labels.get("severity") == rules.CRITICAL]
     if not critical:
         yield rules.without_critical_rule(prometheus)
     for rule in critical:
-        chosen = routing.receivers(routes, rule.labels)
-        if not any(one.integrations for one in chosen):
-            lost.setdefault(chosen[0].name, set()).add(rule.name)
+        receivers = routing.receivers(routes, rule.labels)
+        if not any(receiver.integrations for receiver in receivers):
+            lost.setdefault(receivers[0].name, set()).add(rule.name)
     for name, names in sorted(lost.items()):
-        said = f"it sends nothing, and gets {len(names)} critical alerts: {', '.join(sorted(names)[:5])}"
-        yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", name), said)
+        message = (
+            f"the receiver has no integration but gets {len(names)} critical alerts: "
+            f"{', '.join(sorted(names)[:5])}"
+        )
+        yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", name), message)
 
 
 def misrouted(
     prometheus: Server, server: Server, name: str, labels: Mapping[str, str], receiver: str
 ) -> Iterator[Finding]:
     """Yield why the alert for a pod with these labels would not reach this receiver, or would page someone else."""
-    routes, found = configuration(server), rules.alerting(prometheus)
-    if not any(one.name == name for one in found):
-        yield _without_rule(name)
+    routes, alerting_rules = configuration(server), rules.alerting(prometheus)
+    if not any(rule.name == name for rule in alerting_rules):
+        yield _report_missing_rule(name)
     advice = f'Make the first route one to {receiver} for namespace =~ "clusterspec-[0-9a-f]{{8}}-.*".'
     # A failing pod also fires the other alerts about pods.
-    for rule in (rule for rule in found if rule.name == name or "kube_pod_" in rule.expression):
+    for rule in (rule for rule in alerting_rules if rule.name == name or "kube_pod_" in rule.expression):
         possible = routing.possible_receivers(routes, _possible_labels(rule, labels))
-        chosen = [candidate for candidate in possible if candidate.integrations]
-        others = [candidate for candidate in chosen if candidate.name != receiver]
-        if others or (rule.name == name and not chosen):
+        receivers = [candidate for candidate in possible if candidate.integrations]
+        others = [candidate for candidate in receivers if candidate.name != receiver]
+        if others or (rule.name == name and not receivers):
             names = ", ".join(other.name for other in others) or "nobody"
             unknown = ", ".join(sorted({label for other in others for label in possible[other]}))
             reaches = (
                 f"may reach {names}, depending on its label {unknown}" if unknown else f"would reach {names}"
             )
-            said = f"{rule.name} of the scenario's pod {reaches}, so no pod was started"
-            yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", receiver), said, remediation=advice)
+            message = f"{rule.name} of the scenario's pod {reaches}, so no pod was started"
+            yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", receiver), message, remediation=advice)
             return
-        if rule.name == name and not chosen[0].resolves:
-            said = "it would not be told when an alert ends"
-            yield Finding.of(RESOLVED_NOT_SENT, Ref("Receiver", "", receiver), said)
+        if rule.name == name and not receivers[0].resolves:
+            message = "the receiver would not be notified when an alert resolves"
+            yield Finding.of(RESOLVED_NOT_SENT, Ref("Receiver", "", receiver), message)
 
 
 def _possible_labels(rule: rules.AlertingRule, of_pod: Mapping[str, str]) -> dict[str, set[str]]:
@@ -173,66 +180,76 @@ def _possible_labels(rule: rules.AlertingRule, of_pod: Mapping[str, str]) -> dic
 
 
 def silences(server: Server, longest: float) -> Iterator[Finding]:
-    """Yield each silence that names no alert and no object, or lasts more than so many seconds."""
-    for one in server.json("/api/v2/silences"):
-        if one["status"]["state"] == "expired":
+    """Yield findings for silences that are too broad or last more than `longest` seconds."""
+    for silence in server.json("/api/v2/silences"):
+        if silence["status"]["state"] == "expired":
             continue
-        matchers, lasts = (
-            matchers_of(one),
-            unix(one["endsAt"]) - unix(one["startsAt"]),
+        matchers, duration = (
+            matchers_of(silence),
+            unix(silence["endsAt"]) - unix(silence["startsAt"]),
         )
-        name, by = Ref("Silence", "", one["id"]), (f"by {one['createdBy']}: {one['comment']}",)
-        said = f"it mutes {', '.join(map(str, matchers))} for {span(lasts)}, until {one['endsAt']}"
-        if not any(map(_narrows, matchers)):
+        name, evidence = (
+            Ref("Silence", "", silence["id"]),
+            (f"by {silence['createdBy']}: {silence['comment']}",),
+        )
+        message = f"the silence mutes {', '.join(map(str, matchers))} for {span(duration)}, until {silence['endsAt']}"
+        if not any(map(_is_specific, matchers)):
             yield Finding.of(
                 SILENCED,
                 name,
-                f"{said}; that names no alert and no object",
-                *by,
-                remediation=_expire(one["id"]),
+                f"{message}; that names no alert and no object",
+                *evidence,
+                remediation=_format_expire_advice(silence["id"]),
             )
-        elif lasts > longest:
+        elif duration > longest:
             yield Finding.of(
-                SILENCED, name, f"{said}; {span(longest)} are allowed", *by, remediation=_expire(one["id"])
+                SILENCED,
+                name,
+                f"{message}; the limit is {span(longest)}",
+                *evidence,
+                remediation=_format_expire_advice(silence["id"]),
             )
 
 
 def not_reloaded(servers: Sequence[Server]) -> Iterator[Finding]:
-    """Yield that a replica has rejected its configuration, or does not know the others."""
+    """Yield a finding for each replica that rejected its configuration or is missing peers."""
     for server in servers:
         if total(server.metrics().get("alertmanager_config_last_reload_successful")) != 1:
-            said = "it runs with an earlier configuration, and would not start again"
-            yield Finding.of(CONFIGURATION_REJECTED, server.object, said)
+            message = "Alertmanager still runs an earlier configuration and would fail to restart"
+            yield Finding.of(CONFIGURATION_REJECTED, server.object, message)
         members = max(len(parts(server.json("/api/v2/status"), "cluster", "peers")), 1)
         if members < len(servers):
-            said = f"a replica knows {members} of {len(servers)}, so notifications are doubled and silences differ"
-            yield Finding.of(CLUSTER_SPLIT, server.object, said)
+            message = (
+                f"a replica sees {members} of {len(servers)} cluster members, so notifications are "
+                "duplicated and silences differ"
+            )
+            yield Finding.of(CLUSTER_SPLIT, server.object, message)
 
 
 def matchers_of(silence: JsonObject) -> list[Matcher]:
     """Return the conditions of a silence."""
-    return [_matcher(item) for item in silence["matchers"]]
+    return [_parse_matcher(item) for item in silence["matchers"]]
 
 
-def _matcher(item: JsonObject) -> Matcher:
+def _parse_matcher(item: JsonObject) -> Matcher:
     equal, regex = item.get("isEqual", True), item.get("isRegex")
     return Matcher(
         item["name"], ("=~" if equal else "!~") if regex else ("=" if equal else "!="), item["value"]
     )
 
 
-def _narrows(matcher: Matcher) -> bool:
-    return matcher.label not in _OF_ALL and not matcher.accepts("") and not matcher.accepts(_ANYTHING)
+def _is_specific(matcher: Matcher) -> bool:
+    return matcher.label not in _GENERIC_LABELS and not matcher.accepts("") and not matcher.accepts(_ANYTHING)
 
 
-def _without_rule(name: str) -> Finding:
+def _report_missing_rule(name: str) -> Finding:
     advice = "Load the rule, or correct its name in [alerts] of the inventory."
     return Finding.of(NO_RULE, Ref("Alert", "", name), "Prometheus has no such rule", remediation=advice)
 
 
-def _expire(silence: str) -> str:
-    return f"End it: amtool silence expire {silence}"
+def _format_expire_advice(silence: str) -> str:
+    return f"Expire the silence: amtool silence expire {silence}"
 
 
-def _for(labels: Mapping[str, str]) -> str:
+def _format_labels(labels: Mapping[str, str]) -> str:
     return "".join(f" for the {key} {value}" for key, value in labels.items())

@@ -1,4 +1,4 @@
-"""One alert on its way from Prometheus' rule to a receiver."""
+"""Track one alert from its Prometheus rule to a receiver."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ if TYPE_CHECKING:
 
 NOT_RESOLVED = Rule(
     "NotResolved",
-    summary="An alert goes on firing after its cause is gone.",
-    remediation="Check for how long its expression looks back.",
+    summary="An alert keeps firing after its cause is gone.",
+    remediation="Check the lookback range of the rule's expression.",
     failing="The alert about a deleted pod looks back for a day.",
-    harmless="The alert ends at the next evaluation.",
+    harmless="The alert resolves at the next evaluation.",
 )
 
 
@@ -39,11 +39,15 @@ class Sent:
 
 
 def sent(servers: Iterable[Server]) -> Sent:
-    """Return the counters."""
-    found = [server.metrics() for server in servers]
-    tried = sum(total(one.get("alertmanager_notification_requests_total")) for one in found)
-    failed = sum(total(one.get("alertmanager_notification_requests_failed_total")) for one in found)
-    return Sent(tried - failed, failed)
+    """Return the notification counters, summed over all replicas."""
+    replica_metrics = [server.metrics() for server in servers]
+    attempts = sum(
+        total(metrics.get("alertmanager_notification_requests_total")) for metrics in replica_metrics
+    )
+    failed = sum(
+        total(metrics.get("alertmanager_notification_requests_failed_total")) for metrics in replica_metrics
+    )
+    return Sent(attempts - failed, failed)
 
 
 def inbox(vantage: Vantage, url: str) -> Server:
@@ -53,10 +57,11 @@ def inbox(vantage: Vantage, url: str) -> Server:
 
 @dataclass(slots=True)
 class Followed:
-    """The alert of this name with these labels, which is to reach this receiver.
+    """An alert, identified by name and labels, that must reach a receiver.
 
-    inbox: lists what the receiver got. Without it, the evidence is that Alertmanager has delivered something since the
-    alert was last seen in its earlier state (`before`), and has failed with nothing.
+    inbox: a server that lists the receiver's notifications. Without an inbox, the alert counts as delivered if
+    Alertmanager's counters show a success and no failure since the alert was last seen in its previous state
+    (`before`).
     """
 
     prometheus: Callable[[], Server]
@@ -75,18 +80,20 @@ class Followed:
         return alertmanager.misrouted(self.prometheus(), servers[0], self.name, labels, self.receiver)
 
     def not_firing(self) -> tuple[Finding, ...]:
-        """Return that it does not fire."""
-        counted = sent(self.alertmanagers())
-        if found := tuple(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
-            self.before = counted
-        return found
+        """Return a finding if the alert is not firing."""
+        counters = sent(self.alertmanagers())
+        if findings := tuple(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
+            self.before = counters
+        return findings
 
     def still_firing(self) -> Iterator[Finding]:
-        """Yield that it fires."""
-        counted = sent(self.alertmanagers())
+        """Yield a finding if the alert is still firing."""
+        counters = sent(self.alertmanagers())
         if not any(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
-            self.before = counted
-            yield Finding.of(NOT_RESOLVED, Ref("Alert", "", self.name), "it fires although its cause is gone")
+            self.before = counters
+            yield Finding.of(
+                NOT_RESOLVED, Ref("Alert", "", self.name), "the alert still fires although its cause is gone"
+            )
 
     def undelivered(self, state: str) -> Iterable[Finding]:
         """Return why the receiver was not told that it is "firing" or "resolved"."""
@@ -99,54 +106,58 @@ class Followed:
         failed = now.failed > self.before.failed
         try:
             if (
-                state in self._received(self.inbox)
+                state in self._list_received_states(self.inbox)
                 if self.inbox
                 else now.delivered > self.before.delivered and not failed
             ):
                 return ()
         except Failed as unread:
             evidence = (f"its inbox{unread.finding.message}",)
-        why = "Alertmanager's requests fail" if failed else "no request of Alertmanager has failed"
+        cause = "Alertmanager's requests fail" if failed else "no Alertmanager request has failed"
         advice = (
-            "Alertmanager's log has the error."
+            "Read the error in Alertmanager's log."
             if failed
             else "Check the route's intervals, and the receiver's URL."
         )
-        said = f"it was not told that the alert is {state}; {why}"
+        message = f"the receiver was not notified that the alert is {state}; {cause}"
         return (
             Finding.of(
-                NOT_DELIVERED, Ref("Receiver", "", self.receiver), said, *evidence, remediation=advice
+                NOT_DELIVERED, Ref("Receiver", "", self.receiver), message, *evidence, remediation=advice
             ),
         )
 
-    def _received(self, listing: Server) -> set[str]:
+    def _list_received_states(self, listing: Server) -> set[str]:
         wanted = {**self.labels, "alertname": self.name}.items()
-        return {str(one["status"]) for one in _alerts(listing.text("")) if wanted <= one["labels"].items()}
+        return {
+            str(alert["status"])
+            for alert in _extract_alerts(listing.text(""))
+            if wanted <= alert["labels"].items()
+        }
 
 
-def _alerts(value: object) -> Iterator[dict[str, Any]]:
+def _extract_alerts(value: object) -> Iterator[dict[str, Any]]:
     """Yield the alerts at any depth, also in texts: a service such as ntfy wraps the body as its message."""
     if isinstance(value, str):
-        yield from _alerts(_documents(value))
+        yield from _extract_alerts(_parse_json_documents(value))
     elif isinstance(value, list):
-        for each in cast("list[object]", value):
-            yield from _alerts(each)
+        for element in cast("list[object]", value):
+            yield from _extract_alerts(element)
     elif isinstance(value, dict):
         item = cast("dict[str, Any]", value)
         if isinstance(item.get("labels"), dict) and "status" in item:
             yield item
         else:
-            yield from _alerts(list(item.values()))
+            yield from _extract_alerts(list(item.values()))
 
 
-def _documents(text: str) -> list[object]:
+def _parse_json_documents(text: str) -> list[object]:
     """Return the JSON in a text: one document, or one in each line."""
     if not text.lstrip().startswith(("{", "[")):
         return []
     with contextlib.suppress(ValueError):
         return [json.loads(text)]
-    found = list[object]()
+    documents = list[object]()
     for line in text.splitlines():
         with contextlib.suppress(ValueError):
-            found.append(json.loads(line))
-    return found
+            documents.append(json.loads(line))
+    return documents

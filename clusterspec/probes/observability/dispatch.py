@@ -1,7 +1,7 @@
-"""Whether the alerts of real rules would be sent, now and at every minute of the coming week.
+"""Simulate whether each rule's alerts would be sent, now and at every minute of the coming week.
 
-Their labels pass what real alerts pass: Prometheus' relabelling, then Alertmanager's inhibit rules, silences, routes
-and time intervals. Nothing is sent.
+The labels go through Prometheus relabelling, then Alertmanager's inhibit rules, silences, routes and time intervals.
+Nothing is sent.
 """
 
 from __future__ import annotations
@@ -26,21 +26,21 @@ from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, 
 ALERT_DROPPED = Rule(
     "AlertDropped",
     summary="Prometheus' relabelling drops critical alerts before they reach Alertmanager.",
-    remediation="Narrow or remove that step.",
+    remediation="Narrow or remove the relabelling step.",
     failing="A step of `alert_relabel_configs` drops the namespace of a database.",
     harmless="A step drops only the label `prometheus_replica`.",
 )
 MUTED = Rule(
     "Muted",
     summary="A time interval holds back critical alerts for a part of the week, or warnings for all of it.",
-    remediation="Give them a route without a time interval.",
+    remediation="Give the alerts a route without a time interval.",
     failing="The only route of critical alerts is muted at night.",
     harmless="Warnings are muted at night.",
 )
 DELAYED = Rule(
     "Delayed",
     summary="Every route of a critical alert waits more than an hour before it sends.",
-    remediation="Shorten its group_wait.",
+    remediation="Shorten the route's group_wait.",
     failing="The route has `group_wait: 12h`.",
     harmless="The route has `repeat_interval: 12h`.",
 )
@@ -48,12 +48,15 @@ DELAYED = Rule(
 
 Labels: TypeAlias = Mapping[str, str]
 _LONGEST_WAIT_SECONDS = 3600
-_MOST_EXAMPLES, _MOST_NAMED = 200, 5
+_MAX_EXAMPLES, _MAX_LISTED = 200, 5
 
 
 @dataclass(frozen=True, slots=True)
 class Obstacle:
-    """What keeps an alert from being sent. does: a sentence with {alerts}. chosen: somebody has meant this alert."""
+    """A reason why an alert is not sent.
+
+    does: a message with an {alerts} placeholder. chosen: the obstacle deliberately targets this alert.
+    """
 
     object: Ref
     rule: Rule
@@ -70,49 +73,60 @@ def unsent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
     """
     if not (critical := rules.of_severity(metrics, rules.CRITICAL)):
         yield rules.without_critical_rule(metrics)
-    way, stopped = _Way.of(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    pipeline, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
     for rule in critical:
-        met = [way.obstacles(labels) for labels in way.examples(rule)]
-        for obstacle in {obstacle for obstacles in met for obstacle in obstacles}:
-            stopped.setdefault((obstacle, obstacle.chosen or not all(met)), set()).add(rule.name)
-    yield from _findings(stopped, "critical", way.week)
+        obstacle_lists = [pipeline.obstacles(labels) for labels in pipeline.examples(rule)]
+        for obstacle in {obstacle for obstacles in obstacle_lists for obstacle in obstacles}:
+            stopped.setdefault((obstacle, obstacle.chosen or not all(obstacle_lists)), set()).add(rule.name)
+    yield from _build_findings(stopped, "critical", pipeline.week)
 
 
 def never_sent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
-    """Yield what mutes warnings for the whole week although their route leads to somebody.
+    """Yield findings for warnings that have a working receiver but are muted all week.
 
-    An owner may well drop a warning, route it to nobody, silence it, or mute it at night.
+    Dropping, silencing or not routing a warning is legitimate, as is muting it at night.
     """
-    way, stopped = _Way.of(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    pipeline, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
     for rule in rules.of_severity(metrics, rules.WARNING):
-        met = [way.for_good(labels) for labels in way.examples(rule)]
-        for obstacle in {obstacle for obstacles in met for obstacle in obstacles} if all(met) else ():
+        obstacle_lists = [pipeline.find_permanent_obstacles(labels) for labels in pipeline.examples(rule)]
+        for obstacle in (
+            {obstacle for obstacles in obstacle_lists for obstacle in obstacles}
+            if all(obstacle_lists)
+            else ()
+        ):
             stopped.setdefault((obstacle, False), set()).add(rule.name)
-    yield from _findings(stopped, "warning", way.week)
+    yield from _build_findings(stopped, "warning", pipeline.week)
 
 
-def _findings(stopped: Mapping[tuple[Obstacle, bool], set[str]], severity: str, week: Week) -> list[Finding]:
-    found = list[Finding]()
+def _build_findings(
+    stopped: Mapping[tuple[Obstacle, bool], set[str]], severity: str, week: Week
+) -> list[Finding]:
+    findings = list[Finding]()
     for (obstacle, is_warning), names in stopped.items():
         some = "some of " if is_warning and not obstacle.chosen else ""
         alerts = f"{some}{len(names)} {severity} alert{'s' if len(names) > 1 else ''}"
         when = f" {week.text(obstacle.minutes)}" if obstacle.rule in {MUTED, SILENCED} else ""
-        said = f"{obstacle.does.replace('{alerts}', alerts)}{when}: {', '.join(sorted(names)[:_MOST_NAMED])}"
-        found.append(
+        message = (
+            f"{obstacle.does.replace('{alerts}', alerts)}{when}: {', '.join(sorted(names)[:_MAX_LISTED])}"
+        )
+        findings.append(
             Finding.of(
                 obstacle.rule,
                 obstacle.object,
-                said,
+                message,
                 remediation=obstacle.remediation,
                 level="warning" if is_warning else "problem",
             )
         )
-    return in_order(found)
+    return in_order(findings)
 
 
 @dataclass(frozen=True, slots=True)
 class _Way:
-    """The way of an alert. relabellings: the steps towards each group of Alertmanagers. firing: the alerts there."""
+    """The alerting pipeline.
+
+    relabellings: the steps for each Alertmanager group. firing: the alerts now in Alertmanager.
+    """
 
     metrics: Server
     week: Week
@@ -125,7 +139,7 @@ class _Way:
     """The names of the alerts that always fire."""
 
     @classmethod
-    def of(cls, metrics: Server, alerts: Server, now: float) -> _Way:
+    def load(cls, metrics: Server, alerts: Server, now: float) -> _Way:
         alerting, week = part(prometheus.configuration(metrics), "alerting"), Week(now)
         common, configuration = parts(alerting, "alert_relabel_configs"), alertmanager.configuration(alerts)
         groups = parts(alerting, "alertmanagers") or [{}]
@@ -145,21 +159,23 @@ class _Way:
         )
 
     def examples(self, rule: rules.AlertingRule) -> list[Labels]:
-        """Return the labels of the alerts that the rule would fire for today's series, as far as they decide."""
-        inherited = sorted(self._deciding() - (rule.labels.keys() - rule.external))
-        found = list[Labels]()
+        """Return sample label sets for the rule's current series, with the labels that affect delivery."""
+        inherited = sorted(self._list_relevant_labels() - (rule.labels.keys() - rule.external))
+        label_sets = list[Labels]()
         if inherited:
-            counted = f"count by ({', '.join(inherited)}) (\n{promql.without_thresholds(rule.expression)}\n)"
+            expression = (
+                f"count by ({', '.join(inherited)}) (\n{promql.without_thresholds(rule.expression)}\n)"
+            )
             # Without a threshold a join may meet two series where it expects one.
             with contextlib.suppress(Failed):
-                found = [sample.labels for sample in prometheus.query(self.metrics, counted)]
-        found = [labels for labels in found if not SCENARIOS.fullmatch(labels.get("namespace", ""))]
+                label_sets = [sample.labels for sample in prometheus.query(self.metrics, expression)]
+        label_sets = [labels for labels in label_sets if not SCENARIOS.fullmatch(labels.get("namespace", ""))]
         return [
             {**rule.labels, **{name: labels[name] for name in inherited if name in labels}}
-            for labels in found[:_MOST_EXAMPLES] or [dict[str, str]()]
+            for labels in label_sets[:_MAX_EXAMPLES] or [dict[str, str]()]
         ]
 
-    def _deciding(self) -> set[str]:
+    def _list_relevant_labels(self) -> set[str]:
         inhibitions = [
             inhibition
             for inhibition in parts(self.configuration, "inhibit_rules")
@@ -177,29 +193,29 @@ class _Way:
 
     def obstacles(self, labels: Labels) -> list[Obstacle]:
         """Return what keeps an alert from all its receivers in some minute."""
-        sent = self._relabelled(labels)
+        sent = self._relabel(labels)
         if isinstance(sent, Dropped):
-            does = f"{sent} of its alert_relabel_configs drops {{alerts}}"
-            return [Obstacle(self.metrics.object, ALERT_DROPPED, does, ALERT_DROPPED.remediation)]
-        return [*self._inhibiting(sent), *self._silencing(sent), *self._of_routes(sent)]
+            description = f"{sent} of its alert_relabel_configs drops {{alerts}}"
+            return [Obstacle(self.metrics.object, ALERT_DROPPED, description, ALERT_DROPPED.remediation)]
+        return [*self._find_inhibitions(sent), *self._find_silences(sent), *self._find_route_obstacles(sent)]
 
-    def for_good(self, labels: Labels) -> list[Obstacle]:
-        """Return what mutes an alert that has a route to somebody, and does not end by itself."""
-        sent = self._relabelled(labels)
-        if isinstance(sent, Dropped) or not self._sending(sent):
+    def find_permanent_obstacles(self, labels: Labels) -> list[Obstacle]:
+        """Return the obstacles that permanently mute an alert that has a working receiver."""
+        sent = self._relabel(labels)
+        if isinstance(sent, Dropped) or not self._list_working_routes(sent):
             return []
-        muting = (obstacle for obstacle in self._of_routes(sent) if obstacle.rule is MUTED)
+        muting = (obstacle for obstacle in self._find_route_obstacles(sent) if obstacle.rule is MUTED)
         return [
-            *(obstacle for obstacle in self._inhibiting(sent) if obstacle.object.name in self.constant),
+            *(obstacle for obstacle in self._find_inhibitions(sent) if obstacle.object.name in self.constant),
             *(obstacle for obstacle in muting if obstacle.minutes == WEEK_MINUTES),
         ]
 
-    def _relabelled(self, labels: Labels) -> Labels | Dropped:
+    def _relabel(self, labels: Labels) -> Labels | Dropped:
         results = [relabelling.relabelled(labels, steps) for steps in self.relabellings]
         return next((result for result in results if not isinstance(result, Dropped)), results[0])
 
     def _sources(self, inhibition: JsonObject) -> list[Labels]:
-        """Return the alerts by which it inhibits now. Of a critical one somebody is told, so that hides nothing."""
+        """Return an inhibit rule's firing source alerts, except critical ones, which page someone anyway."""
         return [
             alert
             for alert in self.firing
@@ -207,7 +223,7 @@ class _Way:
             and (alert.get("severity") != rules.CRITICAL or alert.get("alertname") in self.constant)
         ]
 
-    def _inhibiting(self, labels: Labels) -> Iterator[Obstacle]:
+    def _find_inhibitions(self, labels: Labels) -> Iterator[Obstacle]:
         for inhibition in parts(self.configuration, "inhibit_rules"):
             source, target = (list(routing.matchers(inhibition, side)) for side in ("source_", "target_"))
             for alert in self._sources(inhibition) if routing.accept(target, labels) else ():
@@ -215,15 +231,18 @@ class _Way:
                 mutual = routing.accept(source, labels) and routing.accept(target, alert)
                 equal = all(alert.get(name) == labels.get(name) for name in inhibition.get("equal") or ())
                 if equal and not mutual:
-                    does = f"it fires, and by the inhibit rule for {', '.join(map(str, target))} it mutes {{alerts}}"
+                    description = (
+                        f"the alert fires, so the inhibit rule for {', '.join(map(str, target))} mutes "
+                        f"{{alerts}}"
+                    )
                     yield Obstacle(
                         Ref("Alert", "", str(alert.get("alertname"))),
                         INHIBITED,
-                        does,
+                        description,
                         "Narrow that inhibit rule.",
                     )
 
-    def _silencing(self, labels: Labels) -> Iterator[Obstacle]:
+    def _find_silences(self, labels: Labels) -> Iterator[Obstacle]:
         for silence in self.silences:
             matchers = alertmanager.matchers_of(silence)
             if routing.accept(matchers, labels) and (
@@ -232,8 +251,8 @@ class _Way:
                 yield Obstacle(
                     Ref("Silence", "", silence["id"]),
                     SILENCED,
-                    f"by {', '.join(map(str, matchers))} it mutes {{alerts}}",
-                    f"End it: amtool silence expire {silence['id']}",
+                    f"the silence for {', '.join(map(str, matchers))} mutes {{alerts}}",
+                    f"Expire the silence: amtool silence expire {silence['id']}",
                     minutes,
                     chosen=any(
                         matcher.label == "alertname" and labels["alertname"] in matcher.value.split("|")
@@ -241,29 +260,36 @@ class _Way:
                     ),
                 )
 
-    def _sending(self, labels: Labels) -> list[routing.Route]:
+    def _list_working_routes(self, labels: Labels) -> list[routing.Route]:
         return [route for route in routing.routes(self.configuration, labels) if route.receiver.integrations]
 
-    def _of_routes(self, labels: Labels) -> Iterator[Obstacle]:
-        if not (sending := self._sending(labels)):
+    def _find_route_obstacles(self, labels: Labels) -> Iterator[Obstacle]:
+        if not (sending := self._list_working_routes(labels)):
             receiver = routing.receivers(self.configuration, labels)[0].name
             advice = ALERT_NOT_ROUTED.remediation
             yield Obstacle(
-                Ref("Receiver", "", receiver), ALERT_NOT_ROUTED, "it sends nothing, and gets {alerts}", advice
+                Ref("Receiver", "", receiver),
+                ALERT_NOT_ROUTED,
+                "the receiver has no integration but gets {alerts}",
+                advice,
             )
-        elif minutes := WEEK_MINUTES.intersection(*map(self._muted, sending)):
+        elif minutes := WEEK_MINUTES.intersection(*map(self._get_muted_minutes, sending)):
             route = sending[0]
             names = (
                 *(f"the mute interval {name}" for name in route.muted),
                 *(f"the active interval {name}" for name in route.active),
             )
-            does = f"by {' and '.join(names)}, its route holds back {{alerts}}"
-            yield Obstacle(Ref("Receiver", "", route.receiver.name), MUTED, does, MUTED.remediation, minutes)
+            description = f"because of {' and '.join(names)}, its route holds back {{alerts}}"
+            yield Obstacle(
+                Ref("Receiver", "", route.receiver.name), MUTED, description, MUTED.remediation, minutes
+            )
         elif all(seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in sending):
-            does = f"its route waits {sending[0].wait} before it sends {{alerts}}"
-            yield Obstacle(Ref("Receiver", "", sending[0].receiver.name), DELAYED, does, DELAYED.remediation)
+            description = f"its route waits {sending[0].wait} before it sends {{alerts}}"
+            yield Obstacle(
+                Ref("Receiver", "", sending[0].receiver.name), DELAYED, description, DELAYED.remediation
+            )
 
-    def _muted(self, route: routing.Route) -> frozenset[int]:
+    def _get_muted_minutes(self, route: routing.Route) -> frozenset[int]:
         inactive = WEEK_MINUTES.difference(*(self.intervals[name] for name in route.active))
         return (inactive if route.active else frozenset[int]()).union(
             *(self.intervals[name] for name in route.muted)

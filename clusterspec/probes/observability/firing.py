@@ -1,4 +1,4 @@
-"""The alerts that fire in a cluster of which nothing is known: its Alertmanager or Prometheus is found by its pods."""
+"""List firing alerts without an inventory, by discovering the Alertmanager or Prometheus pods."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _ALERTMANAGER, _PROMETHEUS = "alertmanager", "prometheus"
 _PORTS = {_ALERTMANAGER: 9093, _PROMETHEUS: 9090}
 _URGENT = frozenset({"critical", "page", "emergency", "fatal", "error", "high"})
 _IDLE = frozenset({"none", "info", "debug"})
-"""The severities of alerts that ask for nothing."""
+"""The severities of alerts that need no action."""
 _HEARTBEATS = frozenset({"watchdog", "deadmansswitch", "deadmanssnitch", "infoinhibitor"})
 _ALERTS: Shape = [{"labels": dict}]
 
@@ -35,7 +35,7 @@ class Refused(CannotObserve):
 
 @dataclass(frozen=True, slots=True)
 class Firing:
-    """sources: the pods that were asked. findings: an urgent alert is a problem, any other a warning."""
+    """Firing alerts. sources: the queried pods. findings: problems if urgent, otherwise warnings."""
 
     sources: tuple[str, ...]
     findings: tuple[Finding, ...]
@@ -56,21 +56,18 @@ class _Pod:
 
 
 def firing(api: Api) -> Firing | None:
-    """Return what fires and is neither silenced nor inhibited; None if the cluster has neither program.
+    """Return the firing, unsuppressed alerts; None if neither Alertmanager nor Prometheus runs.
 
-    It lists the running pods, and asks one of each Alertmanager; without any, one of each Prometheus.
-
-    Raises:
-        CannotObserve: one does not answer; `Refused`, if the user may not ask it.
-
+    Queries one pod of each Alertmanager or, if there is none, of each Prometheus. Raises CannotObserve if a pod does
+    not respond, and `Refused` if the user lacks permission.
     """
     running = api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
-    if pods := _pods_of(_ALERTMANAGER, running):
-        alerts = [alert for pod in pods for alert in _asked(api, pod, "/api/v2/alerts", _ALERTS)]
+    if pods := _find_pods(_ALERTMANAGER, running):
+        alerts = [alert for pod in pods for alert in _query_pod(api, pod, "/api/v2/alerts", _ALERTS)]
         alerts = [alert for alert in alerts if part(alert, "status").get("state") != "suppressed"]
-    elif pods := _pods_of(_PROMETHEUS, running):
-        answers = (_asked(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERTS}}) for pod in pods)
-        alerts = [alert for answer in answers for alert in answer["data"]["alerts"]]
+    elif pods := _find_pods(_PROMETHEUS, running):
+        responses = (_query_pod(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERTS}}) for pod in pods)
+        alerts = [alert for response in responses for alert in response["data"]["alerts"]]
         alerts = [alert for alert in alerts if alert.get("state") == "firing"]
     else:
         return None
@@ -81,8 +78,8 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
     """Yield a finding for each alert that says that something is wrong. alerts: as either program lists them."""
     for item in alerts:
         annotations = part(item, "annotations")
-        says = next(filter(None, map(annotations.get, ("description", "message", "summary"))), "")
-        alert = rules.Alert(item["labels"], " ".join(says.split()))
+        description = next(filter(None, map(annotations.get, ("description", "message", "summary"))), "")
+        alert = rules.Alert(item["labels"], " ".join(description.split()))
         severity = alert.labels.get("severity", "").lower()
         expressions = parse_qs(urlsplit(str(item.get("generatorURL", ""))).query).get("g0.expr", ())
         is_heartbeat = alert.name.lower() in _HEARTBEATS or any(map(rules.is_constant, expressions))
@@ -100,31 +97,31 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
         )
 
 
-def _pods_of(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
-    found = dict[tuple[str, str], _Pod]()
+def _find_pods(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
+    by_owner = dict[tuple[str, str], _Pod]()
     for pod in filter(is_ready, pods):
         metadata = pod["metadata"]
         for container in parts(pod, "spec", "containers"):
             image = str(container.get("image", "")).partition("@")[0].rpartition("/")[2].partition(":")[0]
-            flags = _flags(container)
+            flags = _parse_flags(container)
             # An agent evaluates no rule.
             is_agent = "agent" in flags or "agent" in flags.get("enable-feature", "").split(",")
             is_program = image == program or (image.endswith(f"-{program}") and "config.file" in flags)
             if is_program and not is_agent:
                 port = flags.get("web.listen-address", "").rpartition(":")[2]
                 prefix = flags.get("web.route-prefix", urlsplit(flags.get("web.external-url", "")).path)
-                own = _Pod(
+                candidate = _Pod(
                     metadata["namespace"],
                     metadata["name"],
                     next((owner["name"] for owner in parts(metadata, "ownerReferences")), metadata["name"]),
                     int(port) if port.isdigit() else _PORTS[program],
                     f"/{prefix.strip('/')}".rstrip("/"),
                 )
-                found.setdefault((own.namespace, own.owner), own)
-    return list(found.values())
+                by_owner.setdefault((candidate.namespace, candidate.owner), candidate)
+    return list(by_owner.values())
 
 
-def _flags(container: JsonObject) -> dict[str, str]:
+def _parse_flags(container: JsonObject) -> dict[str, str]:
     words = [str(word) for key in ("command", "args") for word in container.get(key) or ()]
     flags = dict[str, str]()
     for word, following in zip(words, [*words[1:], ""], strict=False):
@@ -134,8 +131,8 @@ def _flags(container: JsonObject) -> dict[str, str]:
     return flags
 
 
-def _asked(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
-    """Ask by port forwarding, which no NetworkPolicy stops, or else by the proxy, which only needs `get`."""
+def _query_pod(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
+    """Query a pod by port forwarding, which NetworkPolicies allow, or else by the proxy (`get` only)."""
     what = f"the alerts of {pod}"
     server = Server(
         Ref("Pod", pod.namespace, pod.name),
@@ -146,22 +143,26 @@ def _asked(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
         try:
             return shaped(server.json(path), shape)
         except CannotObserve:
-            return shaped(_by_proxy(api, pod, path), shape)
+            return shaped(_query_by_proxy(api, pod, path), shape)
     except Failed as failed:
         raise CannotObserve(what, api.vantage.name, failed.finding.message) from None
     except ValueError as error:
-        raise CannotObserve(what, api.vantage.name, f"the answer is no list of alerts: {error}") from None
+        raise CannotObserve(
+            what, api.vantage.name, f"the response is not a list of alerts: {error}"
+        ) from None
 
 
-def _by_proxy(api: Api, pod: _Pod, path: str) -> object:
+def _query_by_proxy(api: Api, pod: _Pod, path: str) -> object:
     what = f"the alerts of {pod}"
     proxy = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}:{pod.port}/proxy{pod.prefix}{path}"
     reply = api.request("GET", proxy, what=what)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(what, api.vantage.name, str(reply))
     if reply.status == HTTPStatus.FORBIDDEN:
-        why = f"that needs the right to get pods/proxy, or to create pods/portforward, in {pod.namespace}"
-        raise Refused(what, api.vantage.name, why)
+        reason = (
+            f"this requires permission to get pods/proxy, or to create pods/portforward, in {pod.namespace}"
+        )
+        raise Refused(what, api.vantage.name, reason)
     if reply.status != HTTPStatus.OK:
         raise CannotObserve(what, api.vantage.name, f"HTTP {reply.status} through the API server's proxy")
     return reply.json()

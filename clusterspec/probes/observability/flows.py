@@ -1,4 +1,4 @@
-"""Series, log lines and notifications that used to flow and have stopped, or that run away."""
+"""Detect series, log lines and notifications whose volume has collapsed or surged."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ FLOW_STOPPED = Rule(
         "Series must fall to a tenth; the others must be absent for an hour, after a week without a pause."
     ),
     remediation="Compare what the source sends with what the store has.",
-    failing="A namespace had lines at every reading of a week, and has none today.",
+    failing="A namespace logged continuously for a week and has no lines today.",
     harmless="A namespace whose pods were removed has no more lines.",
 )
 FLOW_RUNS_AWAY = Rule(
     "FlowRunsAway",
     summary=(
         "Series, log lines or notifications have multiplied. "
-        "They must be many, and ten times the most so far; notifications five times."
+        "The volume must be high and ten times the previous peak (five times for notifications)."
     ),
     remediation="Find the source that has grown.",
     failing="A target had 2,000 series, and has 90,000.",
@@ -38,11 +38,11 @@ FLOW_RUNS_AWAY = Rule(
 
 _FACTOR = 10
 _MANY_SERIES, _FEW_SERIES = 5000, 10
-"""Of one target."""
+"""Thresholds for the series count of one target."""
 _LINES_SECONDS, _MANY_LINES_PER_SECOND = 300, 50
 _NOTIFICATIONS_SECONDS, _MANY_NOTIFICATIONS_PER_SECOND, _NOTIFICATIONS_FACTOR = 600, 3 / 60, 5
 _STILL_SECONDS = 60
-"""What has run away is no finding once it has been calm for so long."""
+"""A surge is no longer reported once the rate has been normal for this long."""
 _EVENTS = ("_total", "_count", "_sum", "_bucket")
 """A program may offer such a metric only after the first event since its start."""
 
@@ -53,7 +53,7 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
     for selector, alerts in series.read(server).items():
         if not selector.metric.endswith(_EVENTS) and selector.metric not in {"up", "ALERTS"}:
             readers.setdefault(selector.metric, set()).update(alerts)
-    history = past.history(partial(_series_at, server, readers), now)
+    history = past.history(partial(_read_series_at, server, readers), now)
     if not history.present:
         yield Finding.of(
             FLOW_STOPPED, server.object, "no target is up", remediation="Check its scrape configuration."
@@ -70,14 +70,14 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
     for name in history.names:
         kind, _, subject = name.partition(" ")
         if kind == "job":
-            yield from _of_job(history, subject, monitors.get(subject, Ref("ScrapeJob", "", subject)))
+            yield from _check_job(history, subject, monitors.get(subject, Ref("ScrapeJob", "", subject)))
         elif kind == "pod" and subject in ready and (change := history.count(name).collapsed(1)):
-            said = f"it is ready and used to be scraped, and has no target {change.since}"
+            message = f"the pod is ready and used to be scraped, but has no target {change.since}"
             yield Finding.of(
                 FLOW_STOPPED,
                 ready[subject],
-                said,
-                remediation="Compare its labels and ports with its monitor.",
+                message,
+                remediation="Compare the pod's labels and ports with its monitor.",
             )
         elif kind == "metric":
             metric, _, job = subject.partition(" ")
@@ -90,14 +90,14 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
                 and not series.offering(server, metric)
             ):
                 names = ", ".join(sorted(readers[metric]))
-                said = f"it is up, and lacks {metric} {change.since}; that is read by {names}"
+                message = f"the job is up but lacks {metric} {change.since}; the metric is read by {names}"
                 advice = "Check whether an upgrade has renamed the metric, or a setting has switched it off."
                 yield Finding.of(
-                    FLOW_STOPPED, monitors.get(job, Ref("ScrapeJob", "", job)), said, remediation=advice
+                    FLOW_STOPPED, monitors.get(job, Ref("ScrapeJob", "", job)), message, remediation=advice
                 )
 
 
-def _series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
+def _read_series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
     sizes = prometheus.query(server, "max by (job) (scrape_samples_post_metric_relabeling and up == 1)", at)
     if not sizes:
         return {}
@@ -116,23 +116,25 @@ def _series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
     }
 
 
-def _of_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
+def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
     flow = history.level(f"job {job}")
     if (change := flow.collapsed(_FACTOR)) and change.usual >= _FEW_SERIES:
-        said = f"a target used to have {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
+        message = (
+            f"a target used to have {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
+        )
         yield Finding.of(
             FLOW_STOPPED,
             monitor,
-            said,
-            remediation="Check its metric_relabel_configs, and what its targets answer.",
+            message,
+            remediation="Check its metric_relabel_configs, and what its targets return.",
         )
     if change := flow.ran_away(_FACTOR, _MANY_SERIES):
-        said = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
+        message = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
         yield Finding.of(
             FLOW_RUNS_AWAY,
             monitor,
-            said,
-            remediation="Find the label with the many values under Status, TSDB Status.",
+            message,
+            remediation="Find the high-cardinality label under Status, TSDB Status.",
         )
 
 
@@ -149,33 +151,36 @@ def of_lines(
             if name and not SCENARIOS.fullmatch(name)
         }
 
-    history, inhabited = past.history(rates, now), {pod["metadata"]["namespace"] for pod in running}
+    history, active_namespaces = past.history(rates, now), {pod["metadata"]["namespace"] for pod in running}
     if not any((history.present, *history.earlier.values())):
         yield Finding.of(
             FLOW_STOPPED,
             store.server.object,
-            f"it has no line of the last hours with the label {label}",
+            f"the store has no line of the last hours with the label {label}",
             remediation="Start the collector.",
         )
     for namespace in history.names:
         flow = history.count(namespace)
-        if namespace in inhabited and (change := flow.ceased()):
-            said = f"it had lines at every reading of a week, and has had none {change.since}"
+        if namespace in active_namespaces and (change := flow.ceased()):
+            message = f"the namespace had lines at every reading of a week, and has had none {change.since}"
             advice = "Compare `kubectl logs` of its pods with the store: either they hang, or their lines are dropped."
-            yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), said, remediation=advice)
+            yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), message, remediation=advice)
         change = flow.ran_away(_FACTOR, _MANY_LINES_PER_SECOND)
         if change and rates(now, _STILL_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
-            said = f"it logs {change.present:.0f} lines a second {change.since}; the most before was {change.usual:.1f}"
+            message = (
+                f"the namespace logs {change.present:.0f} lines a second {change.since}; the previous peak was "
+                f"{change.usual:.1f}"
+            )
             yield Finding.of(
                 FLOW_RUNS_AWAY,
                 Ref("Namespace", "", namespace),
-                said,
+                message,
                 remediation="Read what its pods print, and check their log level.",
             )
 
 
 def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> Iterator[Finding]:
-    """Yield that a steady flow of notifications has ended, or that they flood. alerts: Alertmanager's object."""
+    """Yield findings if steady notifications have stopped or surged. alerts: the Alertmanager object."""
 
     def rates(end: float, seconds: int = _NOTIFICATIONS_SECONDS) -> Reading:
         sent = f"sum by (integration) (rate(alertmanager_notifications_total[{seconds}s]))"
@@ -188,19 +193,20 @@ def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> It
     for integration in history.present:
         flow = history.level(integration)
         if change := flow.ceased():
-            said = f"it notified by {integration} at every reading of a week, and has not {change.since}"
+            message = f"Alertmanager notified by {integration} at every reading of a week, and has not {change.since}"
             yield Finding.of(
-                FLOW_STOPPED, alerts, said, remediation="Check the route of the alert that always fires."
+                FLOW_STOPPED, alerts, message, remediation="Check the route of the alert that always fires."
             )
         change = flow.ran_away(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
         if change and rates(now, 2 * _STILL_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
             sends = (
-                f"it sends {change.present * 3600:.0f} notifications an hour by {integration} {change.since}"
+                f"Alertmanager sends {change.present * 3600:.0f} notifications an hour by {integration} "
+                f"{change.since}"
             )
-            said = f"{sends}; the most before was {change.usual * 3600:.0f}"
+            message = f"{sends}; the previous peak was {change.usual * 3600:.0f}"
             yield Finding.of(
                 FLOW_RUNS_AWAY,
                 alerts,
-                said,
+                message,
                 remediation="Look for an alert that flaps, and check group_by and repeat_interval.",
             )

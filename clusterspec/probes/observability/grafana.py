@@ -1,4 +1,4 @@
-"""Grafana's data sources and dashboards, by its HTTP API. Written from its description: the lab has no Grafana."""
+"""Grafana data sources and dashboards. Based on the HTTP API documentation; the lab has no Grafana."""
 
 from __future__ import annotations
 
@@ -18,22 +18,22 @@ from clusterspec.probes.observability.servers import Server
 NO_DATA_SOURCE = Rule(
     "NoDataSource",
     summary="Grafana has no data source.",
-    remediation="Check its provisioning.",
+    remediation="Check Grafana's data source provisioning.",
     failing="The ConfigMap that provisions the data sources is not mounted.",
-    harmless="Its only data source was added by hand.",
+    harmless="The only data source was added by hand.",
 )
 DATA_SOURCE_UNHEALTHY = Rule(
     "DataSourceUnhealthy",
-    summary="A data source of Grafana does not work.",
-    remediation="Correct its URL, or start its server.",
-    failing="Its URL names a Service that does not exist.",
-    harmless="Its plugin has no health check, and its server answers.",
+    summary="A Grafana data source does not work.",
+    remediation="Correct the data source's URL, or start its server.",
+    failing="The URL names a Service that does not exist.",
+    harmless="The plugin has no health check, but the server responds.",
     former_reasons=("Unhealthy",),
 )
 NODE_NOT_OFFERED = Rule(
     "NodeNotOffered",
-    summary="No variable of a dashboard of nodes offers one of the nodes.",
-    remediation="Check that its exporter is scraped.",
+    summary="A node cannot be selected in any variable of a node dashboard.",
+    remediation="Check that the node's exporter is scraped.",
     failing="The exporter of a new node is not scraped.",
     harmless="The dashboard offers the node by its address.",
     former_reasons=("NodeMissing",),
@@ -41,35 +41,35 @@ NODE_NOT_OFFERED = Rule(
 NO_DATA = Rule(
     "NoData",
     summary="A panel of a dashboard has no data for a node.",
-    remediation="Compare the labels in their queries with those of the metrics.",
-    failing="Its queries ask for a job that has been renamed.",
+    remediation="Compare the labels in the panel's queries with those of the metrics.",
+    failing="The panel queries a job that has been renamed.",
     harmless="One of the panel's two queries has data.",
 )
 
 
 _THROUGH = {"alertmanager": "/api/v2/status", "loki": "/loki/api/v1/labels"}
-"""What decides after a failed health check: Alertmanager's plugin has none, and Loki 2.6 does not know its query."""
+"""Fallback health paths: the Alertmanager plugin has no check, and Loki 2.6 rejects Grafana's."""
 _NO_CHECK = frozenset({"plugin.unavailable", "plugin.notImplemented"})
 _VARIABLE = re.compile(r"\$\{(\w+)(?::\w+)?\}|\$(\w+)|\[\[(\w+)\]\]")
 _LABEL_VALUES = re.compile(r"\s*label_values\((?:(.+),)?\s*(\w+)\s*\)\s*", re.DOTALL)
 
 
 def unhealthy(server: Server) -> Iterator[Finding]:
-    """Yield each data source that does not work; also that there is none."""
+    """Yield a finding for each broken data source, or if there is no data source."""
     sources: list[JsonObject] = server.json("/api/datasources")
     if not sources:
-        yield Finding.of(NO_DATA_SOURCE, server.object, "it has no data source")
+        yield Finding.of(NO_DATA_SOURCE, server.object, "Grafana has no data source")
     for source in sources:
         reply = server.ask(f"/api/datasources/uid/{source['uid']}/health")
-        said = parsed(reply.body) or {}
-        if said.get("status") == "OK":
+        health = parsed(reply.body) or {}
+        if health.get("status") == "OK":
             continue
         if path := _THROUGH.get(source["type"]):
             if server.ask(f"/api/datasources/proxy/uid/{source['uid']}{path}").status == HTTPStatus.OK:
                 continue
-        elif said.get("messageId") in _NO_CHECK:
+        elif health.get("messageId") in _NO_CHECK:
             continue
-        message = f"{source.get('url')}: {said.get('message') or f'HTTP {reply.status}'}"
+        message = f"{source.get('url')}: {health.get('message') or f'HTTP {reply.status}'}"
         yield Finding.of(DATA_SOURCE_UNHEALTHY, Ref("DataSource", "", source["name"]), message)
 
 
@@ -103,7 +103,7 @@ def without_data(
 
 @dataclass(frozen=True, slots=True)
 class _Dashboard:
-    """What a browser does with a dashboard of Prometheus' queries."""
+    """Evaluates a dashboard's variables and Prometheus queries as a browser would."""
 
     server: Server
     model: JsonObject
@@ -115,17 +115,21 @@ class _Dashboard:
         chosen, offered = dict[str, str](), False
         for variable in parts(self.model, "templating", "list"):
             values = self._values(variable, chosen)
-            own = [one for one in values if not names.isdisjoint({one, one.rpartition(":")[0]})]
-            chosen[variable["name"]] = next(iter(own or values), "")
-            offered = offered or bool(own)
+            matching = [value for value in values if not names.isdisjoint({value, value.rpartition(":")[0]})]
+            chosen[variable["name"]] = next(iter(matching or values), "")
+            offered = offered or bool(matching)
         return chosen if offered else None
 
     def _values(self, variable: JsonObject, chosen: Mapping[str, str]) -> list[str]:
-        written: Any = variable.get("query") or ""
-        query = str(cast("JsonObject", written).get("query", "") if isinstance(written, dict) else written)
+        raw_query: Any = variable.get("query") or ""
+        query = str(
+            cast("JsonObject", raw_query).get("query", "") if isinstance(raw_query, dict) else raw_query
+        )
         if variable["type"] == "datasource":
-            return [one["uid"] for one in self._default_first() if one["type"] == query]
-        if variable["type"] == "query" and (match := _LABEL_VALUES.fullmatch(_filled(query, chosen))):
+            return [source["uid"] for source in self._default_first() if source["type"] == query]
+        if variable["type"] == "query" and (
+            match := _LABEL_VALUES.fullmatch(_substitute_variables(query, chosen))
+        ):
             uid = self._source(variable.get("datasource"), chosen)
             path = f"/api/datasources/uid/{uid}/resources/api/v1/label/{match[2]}/values"
             series = {"match[]": match[1]} if match[1] else {}
@@ -134,30 +138,34 @@ class _Dashboard:
                 or []
             )
         current: Any = part(variable, "current").get("value", query)
-        return [str(one) for one in cast("list[object]", current if isinstance(current, list) else [current])]
+        return [
+            str(value) for value in cast("list[object]", current if isinstance(current, list) else [current])
+        ]
 
     def empty(self, chosen: Mapping[str, str]) -> list[str]:
         """Return the titles of the panels of which no query has data of the last ten minutes."""
         top = parts(self.model, "panels") or parts(self.model, "rows")
-        panels = [*top, *(one for row in top for one in parts(row, "panels"))]
-        asked = [(one, queries) for one in panels if (queries := self._queries(one, chosen))]
-        if not asked:
+        panels = [*top, *(panel for row in top for panel in parts(row, "panels"))]
+        panel_queries = [(panel, queries) for panel in panels if (queries := self._queries(panel, chosen))]
+        if not panel_queries:
             return ["any panel"]
-        return [str(panel.get("title")) for panel, queries in asked if not self._has_data(queries)]
+        return [str(panel.get("title")) for panel, queries in panel_queries if not self._has_data(queries)]
 
     def _queries(self, panel: JsonObject, chosen: Mapping[str, str]) -> list[JsonObject]:
         return [
             {
                 "refId": f"Q{number}",
-                "datasource": {"uid": self._source(one.get("datasource") or panel.get("datasource"), chosen)},
+                "datasource": {
+                    "uid": self._source(target.get("datasource") or panel.get("datasource"), chosen)
+                },
                 # The server replaces $__rate_interval and the like.
-                "expr": _filled(one["expr"], chosen),
+                "expr": _substitute_variables(target["expr"], chosen),
                 "range": True,
                 "intervalMs": 60_000,
                 "maxDataPoints": 10,
             }
-            for number, one in enumerate(parts(panel, "targets"))
-            if one.get("expr") and not one.get("hide")
+            for number, target in enumerate(parts(panel, "targets"))
+            if target.get("expr") and not target.get("hide")
         ]
 
     def _has_data(self, queries: list[JsonObject]) -> bool:
@@ -172,15 +180,17 @@ class _Dashboard:
         return any(value is not None for column in columns for value in cast("list[object]", column))
 
     def _source(self, reference: object, chosen: Mapping[str, str]) -> str:
-        """Return the UID of the data source with this UID or name; of the default one for nothing."""
+        """Resolve a data source UID or name to a UID. An empty reference means the default data source."""
         text = cast("JsonObject", reference).get("uid") if isinstance(reference, dict) else reference
-        wanted = _filled(str(text or ""), chosen)
-        found = (one["uid"] for one in self._default_first() if wanted in {"", one["uid"], one["name"]})
-        return next(found, wanted)
+        wanted = _substitute_variables(str(text or ""), chosen)
+        uids = (
+            source["uid"] for source in self._default_first() if wanted in {"", source["uid"], source["name"]}
+        )
+        return next(uids, wanted)
 
     def _default_first(self) -> list[JsonObject]:
-        return sorted(self.sources, key=lambda one: not one.get("isDefault"))
+        return sorted(self.sources, key=lambda source: not source.get("isDefault"))
 
 
-def _filled(text: str, chosen: Mapping[str, str]) -> str:
+def _substitute_variables(text: str, chosen: Mapping[str, str]) -> str:
     return _VARIABLE.sub(lambda match: chosen.get(match[1] or match[2] or match[3], match[0]), text)

@@ -46,17 +46,17 @@ class Discovery:
 
     @property
     def issuer(self) -> str:
-        """The issuer that it names."""
+        """The issuer named in the document."""
         return str(self.document.get("issuer", ""))
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """The required metadata that it lacks."""
+        """The required metadata that the document lacks."""
         return tuple(name for name in REQUIRED if not self.document.get(name))
 
     @property
     def endpoints(self) -> Mapping[str, str]:
-        """Its URLs by name."""
+        """The endpoint URLs by name."""
         return {name: str(self.document[name]) for name in ENDPOINTS if self.document.get(name)}
 
     def url(self, name: str) -> str:
@@ -65,7 +65,7 @@ class Discovery:
 
     def listed(self, name: str) -> tuple[str, ...]:
         """Return a list of supported values; empty if it is missing."""
-        return tuple(str(each) for each in cast("list[object]", self.document.get(name) or []))
+        return tuple(str(value) for value in cast("list[object]", self.document.get(name) or []))
 
     def __str__(self) -> str:
         lacks = f"; it lacks {', '.join(self.missing)}" if self.missing else ""
@@ -81,9 +81,9 @@ def address_of(issuer: str) -> str:
 def discover(
     vantage: Vantage, issuer: str, roots: Path | None, *, timeout: float = 10.0
 ) -> Discovery | Response | NetworkFailure:
-    """Request an issuer's document; an answer that is no document is returned as it is."""
-    answer = http.get(vantage, address_of(issuer), verify=roots, timeout=timeout)
-    if isinstance(answer, NetworkFailure):
-        return answer
-    document = parsed(answer.body) if answer.status == _OK else None
-    return answer if document is None else Discovery(issuer, document)
+    """Fetch an issuer's discovery document; return the raw response if it is not one."""
+    response = http.get(vantage, address_of(issuer), verify=roots, timeout=timeout)
+    if isinstance(response, NetworkFailure):
+        return response
+    document = parsed(response.body) if response.status == _OK else None
+    return response if document is None else Discovery(issuer, document)
