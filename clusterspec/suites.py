@@ -56,7 +56,7 @@ class Suite:
         """Whether a file is one of its features or step modules."""
         return path.is_relative_to(self.features) or path.is_relative_to(self.steps)
 
-    def twin(self, feature: Path) -> Path:
+    def get_step_module(self, feature: Path) -> Path:
         """The path of a feature's step module."""
         return self.steps / feature.relative_to(self.features).with_suffix(".py")
 

@@ -112,7 +112,7 @@ class PhaseLog(Silence):
         """Append one line with a single write."""
         self.path.parent.mkdir(parents=True, exist_ok=True)
         with self.path.open("a", encoding="utf-8") as file:
-            file.write(json.dumps(FORMAT.versioned(dataclasses.asdict(event))) + "\n")
+            file.write(json.dumps(FORMAT.add_version(dataclasses.asdict(event))) + "\n")
 
 
 class Pauses(Silence):

@@ -43,8 +43,8 @@ def find(
     with _as_problem():
         contexts = Contexts(files(file) if isinstance(file, Path | str | None) else file)
         _register_secrets(contexts.users.values(), contexts.clusters.values())
-        matching_names = contexts.leading_to(server) if server and not context else []
-        return contexts.chosen(
+        matching_names = contexts.find_by_server(server) if server and not context else []
+        return contexts.select_context(
             matching_names[-1] if matching_names and contexts.current not in matching_names else context
         )
 

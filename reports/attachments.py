@@ -127,7 +127,7 @@ def redacted(content: bytes, media_type: str, redactor: Redactor) -> bytes:
         return _redact_text(text.decoded(content)[0], media_type, redactor).encode(
             "utf-8", "backslashreplace"
         )
-    return redactor.scrubbed(content) or content
+    return redactor.redact_archive(content) or content
 
 
 def _redact_text(full_text: str, media_type: str, redactor: Redactor) -> str:

@@ -104,6 +104,6 @@ def _format_row(cells: Sequence[tuple[str, int, str]], style: Style) -> Iterator
         wrapped[0] = []
     for parts in zip_longest(*wrapped, fillvalue=""):
         yield _GAP.join(
-            style.painted(part.replace(_NO_BREAK, " "), colour) + " " * (width - len(part))
+            style.colorize(part.replace(_NO_BREAK, " "), colour) + " " * (width - len(part))
             for part, (_, width, colour) in zip(parts, cells, strict=True)
         ).rstrip()

@@ -54,7 +54,7 @@ class Style:
     verbose: bool = False
 
     @classmethod
-    def of(cls, stream: TextIO, *, verbose: bool = False) -> Style:
+    def for_stream(cls, stream: TextIO, *, verbose: bool = False) -> Style:
         """Detect the settings for a stream, respecting https://no-color.org."""
         is_terminal = stream.isatty() and os.environ.get("TERM") != "dumb"
         return cls(
@@ -64,7 +64,7 @@ class Style:
             verbose=verbose,
         )
 
-    def painted(self, words: str, style: str) -> str:
+    def colorize(self, words: str, style: str) -> str:
         """Colour a text, after removing control characters so that cluster data cannot control the terminal."""
         words = text.clean(words)
         return f"\x1b[{_STYLES[style]}m{words}\x1b[0m" if self.colours and style and words else words
@@ -73,12 +73,12 @@ class Style:
         """Yield the lines of one paragraph; a name or an address is never broken."""
         words = " ".join(text.clean(words).split())
         if not self.width:
-            yield self.painted(f"{first}{words}", style)
+            yield self.colorize(f"{first}{words}", style)
             return
         wrapper = textwrap.TextWrapper(
             self.width, first, further, break_long_words=False, break_on_hyphens=False
         )
-        yield from (self.painted(line, style) for line in wrapper.wrap(words))
+        yield from (self.colorize(line, style) for line in wrapper.wrap(words))
 
     def fields(self, texts: Mapping[str, str]) -> Iterator[str]:
         """Yield each non-empty text after its label. These are prose, so they are wrapped even in a pipe."""
@@ -102,15 +102,15 @@ class Style:
     def headline(self, place: str, words: str, colour: str) -> Iterator[str]:
         """Yield the first line of a command's output, wrapped if necessary."""
         first, *further = self.paragraph(words, "", f"{text.clean(place)}: ")
-        yield f"{self.painted(place, 'bold')}: {self.painted(first[len(text.clean(place)) + 2 :], colour)}"
-        yield from (self.painted(line, colour) for line in further)
+        yield f"{self.colorize(place, 'bold')}: {self.colorize(first[len(text.clean(place)) + 2 :], colour)}"
+        yield from (self.colorize(line, colour) for line in further)
 
     def next_step(self, step: Step, indent: str = "  ") -> Iterator[str]:
         """Yield what to do. A command is never wrapped, so that it can be copied."""
         if step.words:
             yield from self.paragraph(f"Next: {step.words}{':' if step.command else ''}", "", indent)
         if step.command:
-            yield f"{indent}{'  ' if step.words else 'Next: '}{self.painted(step.command, 'cyan')}"
+            yield f"{indent}{'  ' if step.words else 'Next: '}{self.colorize(step.command, 'cyan')}"
 
     def notes(self, notes: Iterable[str]) -> Iterator[str]:
         """Yield the notes at the end of a command's output."""
@@ -219,7 +219,7 @@ class _Writer:
         for entry in visible:
             yield [*self.entry(entry, kind, colour), *self._format_duplicates(duplicates[id(entry)])]
         if rest := len(entries) - sum(1 + len(duplicates[id(entry)]) for entry in visible):
-            yield [self.style.painted(f"{self.marks[kind]} and {rest:,} more (use -v to list them)", colour)]
+            yield [self.style.colorize(f"{self.marks[kind]} and {rest:,} more (use -v to list them)", colour)]
 
     def entry(self, entry: Entry, kind: str, colour: str) -> list[str]:
         return [
@@ -265,12 +265,12 @@ class _Writer:
         if entry.outage:
             yield from style.paragraph(", ".join(filter(None, (entry.outage, when))), colour, mark)
         subject = (
-            style.painted(f"  {cause.object}", "")
+            style.colorize(f"  {cause.object}", "")
             if entry.outage
-            else style.painted(mark + cause.object, colour)
+            else style.colorize(mark + cause.object, colour)
         )
-        reason, remark = style.painted(entry.reason, "bold"), f"({', '.join(remarks)})" if remarks else ""
-        yield from style.side_by_side((subject, reason, style.painted(remark, "dim")), "  ")
+        reason, remark = style.colorize(entry.reason, "bold"), f"({', '.join(remarks)})" if remarks else ""
+        yield from style.side_by_side((subject, reason, style.colorize(remark, "dim")), "  ")
 
     def _format_body(self, entry: Entry) -> Iterator[str]:
         style, cause = self.style, entry.cause
@@ -289,7 +289,7 @@ class _Writer:
         if cause.change:
             yield from style.paragraph(f"Preceding change: {cause.change}", "" if cause.revert else "dim")
         if cause.revert:
-            yield f"  To revert it: {style.painted(cause.revert, 'cyan')}"
+            yield f"  To revert it: {style.colorize(cause.revert, 'cyan')}"
         if self.scenarios and entry.scenarios:
             limit = len(entry.scenarios) if style.verbose else _NAMES_SHOWN + 1
             yield from style.paragraph(f"Scenarios: {text.listed(list(entry.scenarios), limit)}", "dim")

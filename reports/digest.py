@@ -32,7 +32,7 @@ class Step:
     command: str = ""
 
     @classmethod
-    def of(cls, remediation: str) -> Step:
+    def from_remediation(cls, remediation: str) -> Step:
         """Split a remediation whose command stands in backticks at its end."""
         match = _COMMAND_AT_THE_END.fullmatch(remediation.strip())
         return cls(match["words"], match["command"]) if match else cls(remediation.strip())
@@ -78,7 +78,7 @@ class Entry:
     @property
     def step(self) -> Step:
         """The remediation, split into a description and a command."""
-        return Step.of(self.cause.remediation)
+        return Step.from_remediation(self.cause.remediation)
 
     @property
     def places(self) -> list[str]:

@@ -250,7 +250,7 @@ def document(folder: Path) -> Mapping[str, Any]:
     """
     if is_judged(folder):
         try:
-            saved = results.FORMAT.read(folder / store.RESULTS_FILE, results.FORMAT.versioned)
+            saved = results.FORMAT.read(folder / store.RESULTS_FILE, results.FORMAT.add_version)
         except Unreadable as problem:
             raise store.UnreadableRun(str(problem)) from None
         return saved if "roots" in saved else node_ids.results(saved)

@@ -46,7 +46,7 @@ class Past:
         """Whether that run was green as a whole."""
         return self.verdict is Verdict.PASS
 
-    def comparable(self, selection: str) -> bool:
+    def is_comparable(self, selection: str) -> bool:
         """Return whether this run belongs in the history of a run with the given selection."""
         return not self.faults and self.selection in {"", selection}
 

@@ -88,7 +88,7 @@ def history(out: Path, run: Run) -> list[Past]:
 
     def list_earlier(index: History) -> list[Past]:
         runs = index.runs(run.cluster, run.target, before=run.id)
-        return [past_run for past_run in runs if past_run.comparable(run.selection)]
+        return [past_run for past_run in runs if past_run.is_comparable(run.selection)]
 
     runs = consult(out, list_earlier, before=run.id)
     since = changes.last_green(runs)

@@ -111,11 +111,11 @@ class Recorder:
         if since == self.redactor.generation:
             return run
         scenarios = tuple(
-            self._redact(scenario) if self.redactor.affected(written[scenario.id], since) else scenario
+            self._redact(scenario) if self.redactor.needs_rescan(written[scenario.id], since) else scenario
             for scenario in run.scenarios
         )
         header = replace(run, scenarios=())
-        if any(self.redactor.affected(field.encoded, since) for field in head):
+        if any(self.redactor.needs_rescan(field.encoded, since) for field in head):
             header = self._redact(header)
         return replace(header, scenarios=scenarios)
 
@@ -371,7 +371,7 @@ class Recorder:
         if any(
             (cached := self._head.get(field.name)) is None
             or cached.value != getattr(run, field.name)
-            or self.redactor.affected(cached.encoded, since)
+            or self.redactor.needs_rescan(cached.encoded, since)
             for field in fields(run)
             if field.name != "scenarios"
         ):
@@ -380,7 +380,7 @@ class Recorder:
         scenarios, written = self._scenarios, self._written
         self._scenarios, self._written = {}, {}
         for name, scenario in scenarios.items():
-            if self.redactor.affected(written[name], since):
+            if self.redactor.needs_rescan(written[name], since):
                 self._store_scenarios([scenario])
             else:
                 self._scenarios[name], self._written[name] = scenario, written[name]

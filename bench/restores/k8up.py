@@ -95,7 +95,7 @@ def changes(story: Story) -> None:
     _back_up(story)
     _annotate(story, late, "true")
     _annotate(story, dropped, "false")
-    story.make_anew(renewed, application, with_new_data=True)
+    story.recreate_pvc(renewed, application, with_new_data=True)
     story.claim("added after the run")
     story.start()
 

@@ -146,7 +146,7 @@ class Story:
         self.kubectl.patch("deployments", self.namespace, application, {"spec": spec})
         self.settle(application)
 
-    def make_anew(self, claim: str, application: str, *, with_new_data: bool) -> None:
+    def recreate_pvc(self, claim: str, application: str, *, with_new_data: bool) -> None:
         """Recreate a PVC. Without new data, the expected marker remains the one on the old volume."""
         self.change(application, replicas=0)
         # A completed backup pod also blocks the PVC's deletion.

@@ -67,31 +67,35 @@ class Session:
     roots: Path | None
     headers: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
 
-    def does(self, act: str, method: str, path: str, body: JsonObject | bytes | None = None) -> http.Response:
+    def request_ok(
+        self, act: str, method: str, path: str, body: JsonObject | bytes | None = None
+    ) -> http.Response:
         """Send a request that must succeed, and return the response."""
-        reply = self.ask(act, method, path, body)
+        reply = self.send_request(act, method, path, body)
         if not HTTPStatus.OK <= reply.status < HTTPStatus.MULTIPLE_CHOICES:
             raise self._build_request_error(act, method, path, reply)
         return reply
 
-    def reads(
+    def request_json(
         self, act: str, method: str, path: str, body: JsonObject | bytes | None = None
     ) -> dict[str, Any]:
         """Send a request that must succeed, and return the JSON object in the response."""
-        reply = self.does(act, method, path, body)
+        reply = self.request_ok(act, method, path, body)
         if (document := parsed(reply.body)) is None:
             raise self._build_request_error(act, method, path, reply)
         return document
 
-    def unrefused(self, who: str, act: str, method: str, path: str, remediation: str) -> Iterator[Finding]:
+    def check_denied(self, who: str, act: str, method: str, path: str, remediation: str) -> Iterator[Finding]:
         """Send a request that must be denied, and yield a finding if it succeeds. A server error is not a denial."""
-        reply = self.ask(act, method, path, None if method == "GET" else {})
+        reply = self.send_request(act, method, path, None if method == "GET" else {})
         if HTTPStatus.OK <= reply.status < HTTPStatus.MULTIPLE_CHOICES:
             yield self.finding(NOT_REFUSED, f"{who} can {act}", remediation)
         elif reply.status not in _DENIAL_STATUSES:
             raise self._build_request_error(act, method, path, reply)
 
-    def ask(self, act: str, method: str, path: str, body: JsonObject | bytes | None = None) -> http.Response:
+    def send_request(
+        self, act: str, method: str, path: str, body: JsonObject | bytes | None = None
+    ) -> http.Response:
         """Send a request, and return the response regardless of its status."""
         content_type = "application/octet-stream" if isinstance(body, bytes) else "application/json"
         reply = http.request(
@@ -119,7 +123,7 @@ class Session:
         """Return a finding about the application."""
         return Finding.of(rule, Ref("Application", "", self.application), message, remediation=remediation)
 
-    def found(self, rule: Rule, message: str, remediation: str | None = None) -> Found:
+    def build_error(self, rule: Rule, message: str, remediation: str | None = None) -> Found:
         """Return an exception that carries one finding about the application."""
         return Found([self.finding(rule, message, remediation)])
 
@@ -141,4 +145,4 @@ class Session:
                 else "Read the logs of the proxy and the application."
             )
         message = f"{method} {bare_path} returned HTTP {reply.status} {' '.join(reply.text[:200].split())}"
-        return self.found(REQUEST_REFUSED, f"a user cannot {act}: {message.strip()}", advice)
+        return self.build_error(REQUEST_REFUSED, f"a user cannot {act}: {message.strip()}", advice)

@@ -45,7 +45,7 @@ def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None)
         "controllers": fingerprint.controllers,
         "objects": {str(ref): _serialize_state(state) for ref, state in fingerprint.objects.items()},
     }
-    content = json.dumps(FORMAT.versioned(document), separators=(",", ":"), default=str)
+    content = json.dumps(FORMAT.add_version(document), separators=(",", ":"), default=str)
     redactor = redactor or Redactor()
     if redactor.leaks(content.encode()):
         content = json.dumps(_drop_leaking_objects(json.loads(content), redactor), separators=(",", ":"))

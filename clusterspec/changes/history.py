@@ -60,7 +60,7 @@ class PastRuns:
         """Return the fingerprint of the first run with a failure; if it has none, the present one."""
         return (self._load_fingerprint(onset.bad.id) if onset.bad else None) or self.now
 
-    def as_it_came(self, changed: Difference, onset: Onset) -> Difference | None:
+    def narrow_change(self, changed: Difference, onset: Onset) -> Difference | None:
         """Narrow a change to the closest runs before and after it; None if it came after the failure.
 
         All kinds of runs count, so per-commit checks narrow the range between two nightly runs.

@@ -178,7 +178,7 @@ class _Finder:
         """Return the edits on the dependency path, nearest first; with `cause`, only the relevant ones."""
         on_path = paths.with_distances(onset.before, self._earlier.now, starts)
         distances = {changed.object: distance for changed, distance in on_path}
-        changes = [*filter(None, (self._earlier.as_it_came(changed, onset) for changed, _ in on_path))]
+        changes = [*filter(None, (self._earlier.narrow_change(changed, onset) for changed, _ in on_path))]
         if cause and cause.reason:
             relevant_changes = suspect_fields.relevant(
                 changes, cause.reason, cause.message, self._earlier.now

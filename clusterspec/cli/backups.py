@@ -90,7 +90,7 @@ def _run_backups(args: argparse.Namespace) -> Answer:
     notes, gaps = [*notes, *unmatched.notes(snapshot)], _describe_gaps(snapshot, rows)
     status = Status.RED if findings.open else Status.UNKNOWN if gaps else Status.OK
     style, summary = (
-        console.Style.of(sys.stdout),
+        console.Style.for_stream(sys.stdout),
         f"{table.summary(rows)}; {counted(len(findings.open), 'problem')}",
     )
     blocks = (
@@ -121,7 +121,7 @@ def _load_snapshot(
 
     file: Path = args.snapshot
     try:
-        snapshot = health.load(parsing.recording(file)).expecting(expectations)
+        snapshot = health.load(parsing.recording(file)).with_expectations(expectations)
     except health.Unreadable as error:
         raise Failure(f"{file} cannot be read: {error}") from None
     if args.namespace and all(ref.namespace != args.namespace for ref in snapshot.objects):
@@ -152,7 +152,11 @@ def _take_snapshot(
         raise Failure(f"there is no namespace {args.namespace}")
     snapshot.namespace = args.namespace or snapshot.namespace
     runs_dir = args.run_dir or paths.runs(Path.cwd())
-    return access.cluster_name, memory.recall(snapshot.expecting(expectations), runs_dir, args.forget), notes
+    return (
+        access.cluster_name,
+        memory.recall(snapshot.with_expectations(expectations), runs_dir, args.forget),
+        notes,
+    )
 
 
 def _describe_gaps(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:

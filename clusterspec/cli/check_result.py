@@ -115,7 +115,7 @@ def answer(
     report = {"report": str(page)} if page else {}
     if args and args.short:
         return Answer(data={**brief.document(run_digest), **report}, status=status, compact=True)
-    style = console.Style.of(sys.stdout, verbose=bool(args and args.verbose))
+    style = console.Style.for_stream(sys.stdout, verbose=bool(args and args.verbose))
     lines = console.lines(run_digest, style, text.moment(run.started))
     if page:
         lines.append(line_of_report(page))

@@ -92,7 +92,7 @@ class Check:
         self._scope = self._scope or visible(self.api, self.access.path, self._args.namespace or "")
         return self._scope
 
-    def take(self, cache: Callable[[str], ListCache] | None = None) -> tuple[Snapshot, Fingerprint]:
+    def take_snapshot(self, cache: Callable[[str], ListCache] | None = None) -> tuple[Snapshot, Fingerprint]:
         """Take a snapshot. ``cache`` creates a namespace's list cache, which ``api`` then reuses."""
         args = self._args
 
@@ -109,7 +109,7 @@ class Check:
                 snapshot_namespace, self.api, self.access.path, args.namespace or ""
             )
             self._scope = snapshot.namespace, remarks
-        return memory.recall(snapshot.expecting(self.owner.expectations), self.out), fingerprint
+        return memory.recall(snapshot.with_expectations(self.owner.expectations), self.out), fingerprint
 
     def version(self) -> str:
         """Return the API server's version, or "" if it does not report one."""
@@ -128,7 +128,7 @@ class Check:
         self.lists = ListCache(self.namespace)
         self.api = self.api.caching(self.lists)
 
-    def websites(self, snapshot: Snapshot) -> tuple[Scenario, ...]:
+    def check_websites(self, snapshot: Snapshot) -> tuple[Scenario, ...]:
         """Check every published host, its login, and the URLs that worked in the last saved run."""
         from clusterspec.verify import earlier
 
@@ -144,7 +144,7 @@ class Check:
         site_survey = survey.Survey(snapshot, self.visitor())
         return checking.of_visitors(site_survey, self.owner.accepted, login_starts.by_host(snapshot), served)
 
-    def alerts(self, snapshot: Snapshot) -> Scenario:
+    def check_alerts(self, snapshot: Snapshot) -> Scenario:
         """Read the firing alerts."""
         from clusterspec.websites import checking
 

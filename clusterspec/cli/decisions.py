@@ -118,12 +118,12 @@ def _check_repository(args: argparse.Namespace) -> Answer:
         process_locks.remove(stale_folder)
     with process_locks.folder(checking.STAGED, "command") as folder:
         if args.against is None:
-            audit, base_commit = terms.judge(terms.read(folder)), ""
+            audit, base_commit = terms.run_audit(terms.read(folder)), ""
         else:
             audit, base_commit = _check_change(terms, args.against, folder)
     if args.write_baseline:
         _write_baseline(audit, baseline_file)
-        audit = checking.with_baseline(terms, baseline_file).judge(audit.repository)
+        audit = checking.with_baseline(terms, baseline_file).run_audit(audit.repository)
     if args.sarif:
         decisions_output.write_sarif(audit, args.sarif)
     new_baseline = args.baseline or args.repository / baseline.NAME if args.write_baseline else None

@@ -248,7 +248,7 @@ def rules(decisions: Iterable[Decision]) -> Answer:
         )
         for row in rows
     ]
-    lines = columns.lines([columns.Column()] * 3, cells, Style.of(sys.stdout))
+    lines = columns.lines([columns.Column()] * 3, cells, Style.for_stream(sys.stdout))
     return Answer("\n".join(lines), {"rules": rows})
 
 
@@ -279,7 +279,7 @@ def explanation(slug: str) -> Answer:
         fields["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}.'
     elif slug != listing.WAIVERS:
         fields["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}, or --write-baseline.'
-    lines = Style.of(sys.stdout).fields(fields)
+    lines = Style.for_stream(sys.stdout).fields(fields)
     data = {
         "rule": slug,
         "decision": title,

@@ -35,7 +35,7 @@ class Drafted:
     kubeconfig: str
 
     @classmethod
-    def of(cls, check: Check, folder: Path) -> Drafted:
+    def discover(cls, check: Check, folder: Path) -> Drafted:
         """Discover the inventory and write it into a folder. Raises CannotObserve."""
         sources = Sources(check.access.path, check.api.vantage, folder / "check.toml")
         discovered = survey.with_network(sources, check.api, check.namespace, check.remarks)

@@ -109,7 +109,7 @@ def _format_changes(
     from clusterspec.reports import console
     from clusterspec.reports.digest import Step
 
-    style = console.Style.of(sys.stdout, verbose=True)
+    style = console.Style.for_stream(sys.stdout, verbose=True)
     # The evidence lists every changed value, so the message is redundant. The advice is printed once.
     changes = [replace(finding, message="", remediation="") for finding in findings]
     remarks = [*(f"{source} could not be read: {reason}" for source, reason in unread.items()), summary]

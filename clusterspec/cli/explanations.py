@@ -50,7 +50,7 @@ class Written:
         holders = (template, template.feature, template.rule, *template.examples)
         return sorted({tag for holder in holders if holder is not None for tag in holder.tags})
 
-    def tagged(self, prefix: str) -> list[str]:
+    def get_tag_values(self, prefix: str) -> list[str]:
         """Return the values of the scenario's ``@PREFIX:VALUE`` tags."""
         return [tag.partition(":")[2] for tag in self.tags if tag.startswith(f"{prefix}:")]
 
@@ -99,9 +99,9 @@ def scenario(definition: Written, inventory: Path | None) -> Answer:
     faults = [known_fault for known_fault in catalogue.discover().values() if _must_fail(known_fault, name)]
     facts: dict[str, Sequence[str]] = {
         "Profiles": [profile for profile in _PROFILES if profile in definition.tags],
-        "Needs": definition.tagged("needs"),
-        "Capabilities": definition.tagged("requires"),
-        "Touches": definition.tagged("touches"),
+        "Needs": definition.get_tag_values("needs"),
+        "Capabilities": definition.get_tag_values("requires"),
+        "Touches": definition.get_tag_values("touches"),
         "Rights": sorted(
             {
                 permission
@@ -114,7 +114,7 @@ def scenario(definition: Written, inventory: Path | None) -> Answer:
         "Baseline": list(_read_pins(inventory, name.id)),
     }
     steps = list(_format_gherkin(template))
-    reasons = (line for paragraph in paragraphs for line in Style.of(sys.stdout).paragraph(paragraph))
+    reasons = (line for paragraph in paragraphs for line in Style.for_stream(sys.stdout).paragraph(paragraph))
     parts = [
         f"{name.id}: {template.name}\n{definition.file}:{template.line_number}",
         "\n".join(f"  {line}" for line in steps),
@@ -222,4 +222,4 @@ def _explain_cause(issue: KnownIssue) -> Answer:
 
 
 def _format_fields(fields: Mapping[str, str]) -> Iterator[str]:
-    return Style.of(sys.stdout).fields(fields)
+    return Style.for_stream(sys.stdout).fields(fields)

@@ -213,7 +213,7 @@ def status(args: argparse.Namespace) -> Answer:
 
     if not provider.is_begun():
         data = {"lab": provider.name, "complete": False, "machines": list[object]()}
-        return Answer(str(provider.absent()), data, Status.RED)
+        return Answer(str(provider.not_running_error()), data, Status.RED)
     lab, pids = provider.lab(), {process.host: process.pid for process in machine.running(provider.name)}
     complete = bool(provider.generation())
     lines = [f"lab {provider.name}: {'complete' if complete else 'incomplete'}, {len(pids)} machines running"]

@@ -27,8 +27,12 @@ def answer(args: argparse.Namespace, owner: Owner) -> Answer:
             check = checking.Check(args, owner, access, redactor, ca_bundle)
             version = check.version()
             # Alert sources are discovered from pod arguments, which a snapshot does not keep.
-            snapshot, fingerprint = check.take(partial(ListCache, only=("pods",)) if args.network else None)
-            network_scenarios = (*check.websites(snapshot), check.alerts(snapshot)) if args.network else ()
+            snapshot, fingerprint = check.take_snapshot(
+                partial(ListCache, only=("pods",)) if args.network else None
+            )
+            network_scenarios = (
+                (*check.check_websites(snapshot), check.check_alerts(snapshot)) if args.network else ()
+            )
     recorded = check.record(snapshot, fingerprint, network_scenarios, version=version)
     extra_keys = {
         "namespace": check.namespace or None,
@@ -80,10 +84,10 @@ def with_network(args: argparse.Namespace, owner: Owner) -> Answer:
         _show_progress(f"checking {access.cluster_name}"),
     ):
         check = checking.Check(args, owner, access, redactor, ca_bundle)
-        snapshot, fingerprint = check.take(ListCache)
-        network_scenarios = (*check.websites(snapshot), check.alerts(snapshot))
+        snapshot, fingerprint = check.take_snapshot(ListCache)
+        network_scenarios = (*check.check_websites(snapshot), check.check_alerts(snapshot))
         handover = drafted.handover(check, snapshot, fingerprint, network_scenarios)
-        draft = drafted.Drafted.of(check, Path(folder))
+        draft = drafted.Drafted.discover(check, Path(folder))
         selection = ("-m", "health") if draft.found.namespace else ("-m", "readonly", "--without-refresh")
         session_result = drafted.run_quietly([*selection, *draft.options(args)], [handover])
     return findings.answer(session_result, session_result.folder or check.out, draft.found, args)

@@ -129,7 +129,9 @@ def _poll_cluster(api: Api, settings: Owner) -> _Poll:
     from clusterspec.health.nodes.next_node import ANALYZERS
     from clusterspec.health.settings import unmatched
 
-    snapshot = health.take(api, secrets="names").expecting(replace(settings.expectations, before_drain=True))
+    snapshot = health.take(api, secrets="names").with_expectations(
+        replace(settings.expectations, before_drain=True)
+    )
     return _Poll(
         [_evaluate_check(snapshot, check, settings) for check in ANALYZERS], unmatched.notes(snapshot)
     )
@@ -164,7 +166,7 @@ def _get_exit_status(results: Sequence[_Result]) -> Status:
 def _format_results(cluster: str, results: Sequence[_Result], remarks: Sequence[str]) -> list[str]:
     from clusterspec.reports import columns, console
 
-    style, status = console.Style.of(sys.stdout), _get_exit_status(results)
+    style, status = console.Style.for_stream(sys.stdout), _get_exit_status(results)
     safety = {Status.OK: "safe", Status.RED: "not safe"}.get(status, "not known whether it is safe")
     verdict = columns.Column(colours={"pass": "green", "fail": "red", "unknown": "yellow"})
     rows = [

@@ -33,7 +33,7 @@ def answer(
     """
     started, is_example = time.monotonic(), parsing.recording(file) != file
     try:
-        snapshot = health.load(parsing.recording(file)).expecting(expectations or Expectations())
+        snapshot = health.load(parsing.recording(file)).with_expectations(expectations or Expectations())
         if namespace and all(ref.namespace != namespace for ref in snapshot.objects):
             raise Failure(f"{file} has no object in the namespace {namespace}")
         snapshot.namespace = namespace or snapshot.namespace

@@ -45,7 +45,10 @@ def tried(args: argparse.Namespace) -> Answer:
         f"the inventory supports {scenario_count - len(specification.unsupported)} of {scenario_count} "
         "scenarios"
     )
-    style, skipped_summary = Style.of(sys.stdout), [] if verbose else table.left_out_in_short(specification)
+    style, skipped_summary = (
+        Style.for_stream(sys.stdout),
+        [] if verbose else table.left_out_in_short(specification),
+    )
     lines = [
         f"{len(missing)} missing; {supported}; {time.monotonic() - started:.1f} s",
         *table.lines(rows, passed_checks, style),

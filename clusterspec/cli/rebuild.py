@@ -105,7 +105,7 @@ def rebuild(args: argparse.Namespace) -> Answer:
         start.rebuild(inventory, consent, Console(), _confirm_plan, obstacles.of) as run,
     ):
         try:
-            run.go((*run.destruction, *(() if args.destroy_only else run.construction)))
+            run.run_phases((*run.destruction, *(() if args.destroy_only else run.construction)))
         except Problem as problem:
             raise Failure(str(problem), Status.RED) from problem
         except KeyboardInterrupt:

@@ -71,7 +71,7 @@ def _describe_relation(reason: str, rule: Rule) -> str:
 
 
 def _format_rule(rule: Rule) -> list[str]:
-    return [f"{rule.reason}: {rule.summary}", *Style.of(sys.stdout).fields(reference.facts(rule))]
+    return [f"{rule.reason}: {rule.summary}", *Style.for_stream(sys.stdout).fields(reference.facts(rule))]
 
 
 def _serialize_rule(rule: Rule) -> dict[str, object]:

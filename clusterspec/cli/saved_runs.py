@@ -96,7 +96,7 @@ def two_runs(out: Path, cluster: str | None, earlier: str | None, later: str | N
     """
     runs = _list_target_runs(out, cluster)
     now = _find_run(later, runs) if later else runs[0]
-    before = [run for run in runs if run.id < now.id and run.finished and run.comparable(now.selection)]
+    before = [run for run in runs if run.id < now.id and run.finished and run.is_comparable(now.selection)]
     green = [run for run in before if run.green]
     then = _find_run(earlier, runs) if earlier else next(iter((*green, *before)), None)
     if then is None:

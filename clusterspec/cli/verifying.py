@@ -60,14 +60,14 @@ class _VerifyRequest:
     forge: Forge | None
 
     @classmethod
-    def of(cls, args: argparse.Namespace) -> _VerifyRequest:
+    def from_args(cls, args: argparse.Namespace) -> _VerifyRequest:
         if args.repository and not args.repository.is_dir():
             raise Failure(f"--repository {args.repository} is not a folder")
         history = History(args.repository or Path.cwd())
-        if args.repository and not history.resolved("HEAD"):
+        if args.repository and not history.resolve_commit("HEAD"):
             raise Failure(f"--repository {args.repository} is not a Git checkout")
-        target = Target.named(args.revision, history) if args.revision is not None else None
-        forge = None if args.commit_status is None else Forge.of(args.commit_status, os.environ)
+        target = Target.from_revision(args.revision, history) if args.revision is not None else None
+        forge = None if args.commit_status is None else Forge.from_url(args.commit_status, os.environ)
         if forge and target and not target.is_whole:
             raise Failure("--commit-status needs the full commit SHA, or a checkout that has it")
         inventory = cluster.described(args, args.inventory) if args.inventory else None
@@ -93,7 +93,7 @@ class _VerifyRequest:
 
 def answer(args: argparse.Namespace) -> Answer:
     """Verify the change, set the commit status, send notifications and return the result."""
-    request = _VerifyRequest.of(args)
+    request = _VerifyRequest.from_args(args)
     settings, inventory = owner.of(args, args.inventory or Path(INVENTORY)), request.inventory
     ca_file = (inventory and inventory.cluster.ca_file) or settings.ca_file
     with checking.prepared(args, ca_file) as (redactor, ca_bundle), garbage.rarely_collected():
@@ -136,7 +136,7 @@ def answer(args: argparse.Namespace) -> Answer:
             read_credential,
         )
     verification = replace(verification, notes=(*verification.notes, *notes))
-    lines = _format_verification(verification, console.Style.of(sys.stdout, verbose=args.verbose))
+    lines = _format_verification(verification, console.Style.for_stream(sys.stdout, verbose=args.verbose))
     lines += [check_result.line_of_report(page)] if page else []
     data = {**verification.document(), **({"report": str(page)} if page else {})}
     return Answer("\n".join(lines), data, _STATUS[verification.colour], compact=args.short)
@@ -163,10 +163,12 @@ def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification,
     poll = Poller(check.api, check.namespace)
     _require_gitops(request, poll)
     before, command_error = _run_with_baseline(request, check) if args.passed else (None, "")
-    target = request.target or (None if before else Target.pushed(delivery.sources(poll()), request.history))
+    target = request.target or (
+        None if before else Target.find_unfetched(delivery.sources(poll()), request.history)
+    )
     baseline = Baseline(check.out, check.access.cluster_name, target, before)
     watch = Watch(
-        Cluster(poll, check.take),
+        Cluster(poll, check.take_snapshot),
         target,
         baseline.compare,
         check.owner.accepted,
@@ -256,13 +258,13 @@ def _check_network(
     def draft() -> Drafted:
         from clusterspec.cli.drafted import Drafted
 
-        return Drafted.of(check, folder)
+        return Drafted.discover(check, folder)
 
     has_scenarios = (
         args.network == ALL and args.profile != "none" and not (request.inventory or check.namespace)
     )
     with ThreadPoolExecutor() as executor:
-        alerts = executor.submit(check.alerts, observation.snapshot)
+        alerts = executor.submit(check.check_alerts, observation.snapshot)
         draft_future = (
             executor.submit(draft) if has_scenarios and _may_differ(observation.comparison) else None
         )
@@ -287,8 +289,10 @@ def _run_with_baseline(request: _VerifyRequest, check: Check) -> tuple[Earlier, 
     identity = (request.inventory.cluster.identity if request.inventory else None) or command.query_identity(
         check.access
     )
-    snapshot, fingerprint = check.take()
-    network_scenarios = (*check.websites(snapshot), check.alerts(snapshot)) if request.given.network else ()
+    snapshot, fingerprint = check.take_snapshot()
+    network_scenarios = (
+        (*check.check_websites(snapshot), check.check_alerts(snapshot)) if request.given.network else ()
+    )
     recorded = check.record(snapshot, fingerprint, network_scenarios, version=check.version())
     earlier = Earlier(recorded.run, fingerprint, tuple(store.folders(check.out)))
     sys.stdout.flush()

@@ -68,7 +68,7 @@ def _without(args: argparse.Namespace) -> Answer:
         if not args.snapshot:
             raise
         raise Failure(f"{args.snapshot} cannot be read: it contains a malformed Kubernetes object") from error
-    style = console.Style.of(sys.stdout)
+    style = console.Style.for_stream(sys.stdout)
     lines = console.joined([*(_format_loss(loss, style) for loss in losses), style.notes([_LIMITS])])
     is_red = any(
         loss.control_plane

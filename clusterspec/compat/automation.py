@@ -64,7 +64,7 @@ def tailnet_keys(repo: Repository) -> dict[str, bool]:
 
 def disabled_lint_rules(repo: Repository) -> tuple[str, ...] | None:
     """The rules that ``.tflint.hcl`` disables; None without this file."""
-    text = repo.files.glance(".tflint.hcl") if ".tflint.hcl" in repo.files.names else None
+    text = repo.files.read_lossy(".tflint.hcl") if ".tflint.hcl" in repo.files.names else None
     return None if text is None else tuple(_DISABLED.findall(_COMMENT.sub("", text)))
 
 

@@ -41,11 +41,11 @@ class Building:
     def ask_ahead(self) -> None:
         """Start the renders of the folders that no other one refers to."""
         for folder in self.known.tops():
-            self.renderer.ask(folder)
+            self.renderer.start_render(folder)
 
     def children(self, one: Object) -> Iterator[Object]:
         """The Flux Kustomizations among the rendered objects of a Kustomization."""
-        rendered = self.renderer.ask(path_of(one), one.get("spec", default={})).result()
+        rendered = self.renderer.start_render(path_of(one), one.get("spec", default={})).result()
         return filter(flux.is_kustomization, self.objects(rendered, str(one), None))
 
     def clusters(self, found: Iterable[FluxKustomization]) -> Iterator[Cluster]:
@@ -55,7 +55,7 @@ class Building:
 
     def objects(self, rendered: Rendered, renderer: str, variables: Variables | None) -> tuple[Object, ...]:
         """The objects of a render, with variables substituted."""
-        text = variables.put_into(rendered.text) if variables else rendered.text
+        text = variables.substitute(rendered.text) if variables else rendered.text
         return self._rendering().objects(text, renderer, Place(renderer))
 
     def standalone(self, covered: frozenset[str], *, tell: bool) -> None:

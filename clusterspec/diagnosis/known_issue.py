@@ -183,7 +183,7 @@ class KnownIssue:
                 slug=self.slug,
                 hosts=self._hosts(value, settings),
                 symptom="tls" if self.breaks_tls else "",
-            ).quoting(*([str(value)] if is_dataclass(value) else []))
+            ).with_evidence(*([str(value)] if is_dataclass(value) else []))
             for name, value in values_by_name.items()
         )
 

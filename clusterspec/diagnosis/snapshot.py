@@ -146,7 +146,7 @@ class Context:
         """Return the workloads with one of these names, in all namespaces."""
         return tuple(workload for workload in self.ask(kubernetes.workloads) if workload.name in names)
 
-    def stranger(self) -> Vantage:
+    def require_internet_vantage(self) -> Vantage:
         """Return the real internet vantage point. Raises LeftOut if the inventory has only a substitute."""
         _ = self.inventory.vantages["internet"]
         return self.vantages["internet"]

@@ -137,7 +137,7 @@ def _render_key(name: str, fact: Fact) -> list[str]:
         fact.source,
         f"it could also be {listed(list(fact.others), _MAX_ALTERNATIVES)}" if fact.others else "",
     )
-    source = f"{'check this: ' if fact.is_to_check else ''}{one_line('; '.join(filter(None, remarks)))}"
+    source = f"{'check this: ' if fact.needs_review else ''}{one_line('; '.join(filter(None, remarks)))}"
     line = f"{'# ' if fact.guess else ''}{name} = {inline(fact.value)}"
     if not source:
         return [line]

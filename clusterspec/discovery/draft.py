@@ -237,7 +237,7 @@ def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Dra
         }
         if not blamed:
             missing = tuple(f"{key}: {reason}" for key, reason in errors.items())
-            guessed = sum(fact.is_to_check for fact in chosen.values())
+            guessed = sum(fact.needs_review for fact in chosen.values())
             unavailable = (
                 chosen[key].value for key in (reach.PLACES_KEY, reach.PROGRAMS_KEY) if key in chosen
             )

@@ -29,7 +29,7 @@ class Fact:
         return self.guess, self.assumed
 
     @property
-    def is_to_check(self) -> bool:
+    def needs_review(self) -> bool:
         """Whether the user should review the value."""
         return self.guess or self.assumed or bool(self.others)
 

@@ -56,7 +56,7 @@ class Workstation:
         """Return whether a port accepts a connection."""
         return isinstance(tcp.connect(self.vantage, host, port, _TIMEOUT_SECONDS), tcp.Connected)
 
-    def gets_api(self, address: str) -> bool:
+    def can_reach_api(self, address: str) -> bool:
         """Return whether the API server at this address accepts the kubeconfig, even if it is not ready."""
         outcome = api_health(self.vantage, self.kubeconfig, address, _TIMEOUT_SECONDS).outcome
         return isinstance(outcome, HttpStatus) and outcome.status not in _DENIED
@@ -73,7 +73,7 @@ class Workstation:
             ("sh", "-c", _FIND, "sh", *names), timeout=10 * _TIMEOUT_SECONDS
         ).returncode
 
-    def asks_talos(self, address: str) -> bool:
+    def can_reach_talos(self, address: str) -> bool:
         """Return whether talosctl is installed, and gets an answer from a node."""
         with suppress(CannotObserve):
             return isinstance(
@@ -107,8 +107,8 @@ def _list_probes(known: Known, workstation: Workstation) -> Iterator[tuple[Place
     )
     vips = {fact.key: [str(fact.value)] for fact in networks.vips(known)}
     direct: dict[Place, tuple[Callable[[str], bool], list[str]]] = {
-        "api-servers": (workstation.gets_api, control_plane_addresses),
-        "api-vip": (workstation.gets_api, vips.get("vips.api", [])),
+        "api-servers": (workstation.can_reach_api, control_plane_addresses),
+        "api-vip": (workstation.can_reach_api, vips.get("vips.api", [])),
         "etcd": (partial(workstation.connects, ETCD_PORT), control_plane_addresses),
         "ingress-vip": (partial(workstation.connects, _HTTPS_PORT), vips.get("vips.ingress", [])),
         "kubelets": (partial(workstation.connects, KUBELET_PORT), node_addresses),
@@ -180,7 +180,7 @@ def of_programs(known: Known, workstation: Workstation) -> Iterator[Fact]:
     }
     if networks.runs_talos(known):
         addresses = _addresses(_ready_nodes(known)[:3])
-        probes["talosctl"] = lambda: any(at_once(workstation.asks_talos, addresses).values())
+        probes["talosctl"] = lambda: any(at_once(workstation.can_reach_talos, addresses).values())
     availability = at_once(lambda name: probes[name](), probes)
     if missing := sorted(name for name, works in availability.items() if not works):
         yield Fact(PROGRAMS_KEY, missing, "not usable on this machine; remove what you install")

@@ -130,7 +130,7 @@ def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonOb
         *(part(table, key) for table in _list_credentials(store) for key in table),
     ]
     for selector in filter(None, selectors):
-        selector["name"] = site.copy_of("Secret", namespace, selector["name"], {selector["key"]})
+        selector["name"] = site.copy_object("Secret", namespace, selector["name"], {selector["key"]})
     if not plugin:
         return
     sidecar_config = part(plugin, "instanceSidecarConfiguration")

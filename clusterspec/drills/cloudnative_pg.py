@@ -160,7 +160,7 @@ def _list_pvc_names(cluster: JsonObject) -> list[str]:
 def _used_bytes(site: Site, origin: Origin, source: JsonObject) -> int:
     """Return the primary's disk usage, falling back to its volume sizes. Backup objects record no size."""
     primary = Place(part(source, "status").get("currentPrimary", ""), _CONTAINER)
-    if used := sizes.measured(site.moved_to(origin.data.ref.namespace), primary, 'du -skL "$PGDATA"'):
+    if used := sizes.measured(site.for_namespace(origin.data.ref.namespace), primary, 'du -skL "$PGDATA"'):
         return used
     spec = source["spec"]
     volumes = (

@@ -219,11 +219,11 @@ def with_own_settings(site: Site, namespace: str, source: JsonObject) -> JsonObj
         ]
         keys = {key for reference_keys in wanted for key in reference_keys} if all(wanted) else set[str]()
         optional = all(reference.get("optional") for reference, _ in references)
-        copy_name = site.copy_of(kind, namespace, name, keys, optional=optional)
+        copy_name = site.copy_object(kind, namespace, name, keys, optional=optional)
         for reference, field in references:
             reference[field] = copy_name
     for secret in parts(spec, "imagePullSecrets"):
-        secret["name"] = site.copy_of("Secret", namespace, secret["name"], optional=True)
+        secret["name"] = site.copy_object("Secret", namespace, secret["name"], optional=True)
     return spec
 
 

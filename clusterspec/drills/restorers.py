@@ -163,7 +163,7 @@ def in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
     with Workshop(site, origin, access).without_claim() as shell:
         stored = restic.Repository(plan, access, shell).newest()
     folder = str(PurePosixPath(RESTORED, stored.inside.relative_to("/")))
-    with Workshop(site.moved_to(origin.data.ref.namespace), origin, access).with_source(folder) as shell:
+    with Workshop(site.for_namespace(origin.data.ref.namespace), origin, access).with_source(folder) as shell:
         reader = restic.Repository(plan, access, shell)
         reader.require_readable(stored)
         emptied = shell('find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +', folder)

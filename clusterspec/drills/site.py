@@ -86,7 +86,7 @@ class Site:
         self._hidden = set[str]()
         self._owners: list[JsonObject] = []
 
-    def moved_to(self, namespace: str) -> Site:
+    def for_namespace(self, namespace: str) -> Site:
         """Return a Site for another namespace. Objects created there are deleted with the test namespace."""
         other = copy.copy(self)
         other.namespace = namespace
@@ -127,7 +127,7 @@ class Site:
             return manifest
         raise CannotObserve(str(ref), self.api.vantage.name, "it has just been deleted")
 
-    def copy_of(
+    def copy_object(
         self, kind: str, namespace: str, name: str, keys: Collection[str] = (), *, optional: bool = False
     ) -> str:
         """Copy a Secret or a ConfigMap, or only these keys of it; return the name of the copy.

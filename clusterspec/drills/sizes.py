@@ -34,7 +34,7 @@ def of_files(site: Site, origin: Origin) -> int | None:
             for mount in parts(container, "volumeMounts"):
                 if mount["name"] in volumes and not (mount.get("subPath") or mount.get("subPathExpr")):
                     place = Place(pod.name, container["name"])
-                    return measured(site.moved_to(pod.namespace), place, _DU, mount["mountPath"])
+                    return measured(site.for_namespace(pod.namespace), place, _DU, mount["mountPath"])
     return None
 
 

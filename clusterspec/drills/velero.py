@@ -193,7 +193,7 @@ def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: 
     target = {"kind": "Pod", "namespace": site.namespace, "name": files.reader.pod, "uid": uid_of(pod)}
     metadata = {"name": ref.name, "labels": {"velero.io/pod-uid": uid_of(pod)}}
     spec = {**source, "pod": target, "volume": volume}
-    site.moved_to(namespace).create(
+    site.for_namespace(namespace).create(
         {"apiVersion": _VERSION, "kind": _KIND, "metadata": metadata, "spec": spec}
     )
 

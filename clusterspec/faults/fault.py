@@ -110,7 +110,7 @@ class Fault:
     watched: bool = True
     variant: str = ""
 
-    def turns(self, scenario: Name) -> bool:
+    def is_expected_to_fail(self, scenario: Name) -> bool:
         """Return whether this scenario must fail."""
         matching_patterns = [pattern for pattern in self.must_fail if scenario.matches(pattern)]
         is_exempt = any(scenario.matches(pattern) for pattern in self.may_fail if _is_id(pattern))

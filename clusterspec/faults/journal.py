@@ -60,7 +60,7 @@ def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Gen
     now = datetime.now(UTC).isoformat(timespec="seconds")
     new_entry = Entry(folder / f"{fault}.json", fault, memo, now, identity)
     content = {"fault": new_entry.fault, "started": new_entry.started, "identity": identity, "memo": memo}
-    text = json.dumps(FORMAT.versioned(content), indent=1)
+    text = json.dumps(FORMAT.add_version(content), indent=1)
     # Written and locked under a temporary name: no process sees a partial entry, or one without a lock.
     temporary_path = folder / f".{fault}.{os.getpid()}"
     with temporary_path.open("w", encoding="utf-8") as file:

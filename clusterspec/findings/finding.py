@@ -171,7 +171,7 @@ class Finding:
         """Return whether the finding's dependency path includes an object."""
         return any(link.subject == ref for link in self.path)
 
-    def quoting(self, *words: str) -> Finding:
+    def with_evidence(self, *words: str) -> Finding:
         """Return a copy with additional evidence."""
         quotes = (quote if isinstance(quote, Evidence) else Evidence("", quote) for quote in words)
         return replace(self, evidence=(*self.evidence, *quotes))

@@ -105,7 +105,7 @@ class Snapshot(Objects):
         self.warnings.append(item)
         self._about[Ref(kind, namespace, str(involved.get("name")))].append(item)
 
-    def expecting(self, expectations: Expectations) -> Snapshot:
+    def with_expectations(self, expectations: Expectations) -> Snapshot:
         """Return a copy of the snapshot that is evaluated with these expectations."""
         other = copy.copy(self)
         other.expectations, other._derived = expectations, {}  # noqa: SLF001

@@ -57,7 +57,7 @@ def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] =
 def checked(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
     """Validate a parsed document as if it were stored at `path`. Raises InventoryErrors."""
     _refuse_newer(document, path)
-    fields, duplicates = spellings.as_fields(FORMAT.versioned(_add_default_name(document)))
+    fields, duplicates = spellings.as_fields(FORMAT.add_version(_add_default_name(document)))
     sections, mistakes = read(fields, Origin(path.absolute().parent, destroyed))
     mistakes += [*duplicates, *checks.run(sections, mistakes)]
     if mistakes:

@@ -121,7 +121,7 @@ class Rebuild(Table):
     """with `destroy`: Terraform states, Git servers and backup stores that you know are outside the cluster, named as
     in the refusal message. Has no effect on any that are detected inside the cluster"""
 
-    def spoken(self, command: Sequence[str]) -> str:
+    def format_command(self, command: Sequence[str]) -> str:
         """Format a command for a message, redacting its arguments if `destroy` is set."""
         return commands.shown(command, self.root) if self.destroy else shlex.join(command)
 

@@ -33,7 +33,7 @@ def flattened(inventory: Inventory) -> dict[str, str]:
     # Redact the commands, because these values appear in reports.
     if (rebuild := inventory.rebuild) and rebuild.destroy:
         for key in filter(_COMMAND.fullmatch, values_by_key):
-            values_by_key[key] = rebuild.spoken(json.loads(values_by_key[key]))
+            values_by_key[key] = rebuild.format_command(json.loads(values_by_key[key]))
     return values_by_key
 
 

@@ -156,7 +156,7 @@ class Resource:
         """Whether reconciliation is waiting for a dependency to become Ready."""
         return self.has_failed and self.ready.get("reason") == "DependencyNotReady"
 
-    def neighbour(self, entries: JsonObject, kind: str = "") -> Ref:
+    def resolve_reference(self, entries: JsonObject, kind: str = "") -> Ref:
         """Resolve a reference in the spec. `kind` is the default if the reference has none."""
         namespace = field(entries, "namespace") or field(self.item, "metadata", "namespace")
         return Ref(field(entries, "kind") or kind, namespace, field(entries, "name"))

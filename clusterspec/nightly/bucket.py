@@ -63,7 +63,7 @@ def _upload_objects(config: Order, bucket: Bucket, objects: Mapping[str, bytes])
     address = urlsplit(bucket.url)
     if address.path.strip("/") not in {"", bucket.name}:
         raise NotDelivered("nightly.bucket.url has a path, which the address of an S3 server cannot have")
-    keys = [config.key(name).reveal().strip() for name in (bucket.access_key, bucket.secret_key)]
+    keys = [config.read_credential(name).reveal().strip() for name in (bucket.access_key, bucket.secret_key)]
     with _create_pool(bucket.url) as pool:
         client = Minio(
             address.netloc, *keys, secure=address.scheme == "https", region=bucket.region, http_client=pool

@@ -36,13 +36,13 @@ class _Reporter:
     unread: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, config: Order) -> _Reporter:
+    def load(cls, config: Order) -> _Reporter:
         states = [Memory()]
         unread = tuple(tried("memory", lambda: states.append(memory.read(config.memory))))
         channels = [name for name in _CHANNELS if getattr(config.inventory.nightly, name)]
-        return cls(config, states[-1].of_channels(channels), unread)
+        return cls(config, states[-1].keep_channels(channels), unread)
 
-    def saved(self, nightly_run: Night | None, due: float = 0.0) -> Iterator[str]:
+    def save_state(self, nightly_run: Night | None, due: float = 0.0) -> Iterator[str]:
         """Write the metrics and the state file, and yield any errors. ``due`` is the running run's deadline."""
         config, settings = self.order, self.order.inventory.nightly
         if folder := settings.metrics:
@@ -52,7 +52,7 @@ class _Reporter:
             )
         yield from self.unread or tried("memory", lambda: memory.write(config.memory, self.known))
 
-    def sent(self, channel: str, nightly_run: Night, send: Callable[[], object]) -> list[str]:
+    def deliver(self, channel: str, nightly_run: Night, send: Callable[[], object]) -> list[str]:
         """Send through a channel, record the delivery in the state, and return any errors."""
         problems = [*tried(channel, send)]
         state = self.known
@@ -66,9 +66,9 @@ class _Reporter:
 
         Raises ``NotDelivered`` or ``Problem``.
         """
-        addresses, outcome = notifications.listed(self.order.key(name)), nightly_run.outcome.word
+        addresses, outcome = notifications.listed(self.order.read_credential(name)), nightly_run.outcome.word
         last_outcomes = {
-            address.fingerprint: self.known.last_told(address.fingerprint) for address in addresses
+            address.fingerprint: self.known.get_last_outcome(address.fingerprint) for address in addresses
         }
         changes = {recipient: self._compare_findings(recipient, nightly_run) for recipient in last_outcomes}
         due: dict[Compared[Seen], list[Secret]] = {}
@@ -106,11 +106,11 @@ class _Reporter:
         )
         notifications.raise_for(failed)
 
-    def track(self, tracker: Issues, nightly_run: Night) -> None:
+    def update_issue(self, tracker: Issues, nightly_run: Night) -> None:
         """Open, comment on or close the issue. Raises ``NotDelivered`` or ``Problem``."""
         changes = self._compare_findings(_ISSUE, nightly_run)
         comment = news.told(nightly_run, changes) if changes.new or changes.mended else None
-        issues.update(tracker, self.order.key(tracker.credential), nightly_run, comment)
+        issues.update(tracker, self.order.read_credential(tracker.credential), nightly_run, comment)
         if nightly_run.outcome in {Outcome.RED, Outcome.GREEN}:
             self.known = replace(
                 self.known, findings={**self.known.findings, _ISSUE: news.still_open(changes)}
@@ -130,12 +130,14 @@ def begin(config: Order, started: float | None = None) -> Iterator[str]:
     ``started`` is the Unix start time, by default now. It must equal `Night.started`, because Healthchecks matches
     the end of a run to its start.
     """
-    reporter, settings = _Reporter.of(config), config.inventory.nightly
+    reporter, settings = _Reporter.load(config), config.inventory.nightly
     now = time.time() if started is None else started
-    reporter.known = reporter.known.begun(now)
-    yield from reporter.saved(None, now + settings.deadline + session.GRACE)
+    reporter.known = reporter.known.with_start(now)
+    yield from reporter.save_state(None, now + settings.deadline + session.GRACE)
     if monitor := settings.heartbeat:
-        yield from tried("heartbeat", lambda: heartbeat.begin(monitor, config.key(monitor.credential), now))
+        yield from tried(
+            "heartbeat", lambda: heartbeat.begin(monitor, config.read_credential(monitor.credential), now)
+        )
 
 
 def end(config: Order, nightly_run: Night) -> Iterator[str]:
@@ -143,18 +145,18 @@ def end(config: Order, nightly_run: Night) -> Iterator[str]:
 
     A run in a maintenance window is only recorded, and its heartbeat repeats the previous state.
     """
-    reporter, settings = _Reporter.of(config), config.inventory.nightly
+    reporter, settings = _Reporter.load(config), config.inventory.nightly
     previous_state = reporter.known
     reporter.known = previous_state.after(nightly_run)
-    problems = [*reporter.saved(nightly_run)]
+    problems = [*reporter.save_state(nightly_run)]
     senders: dict[str, Callable[[], object]] = {}
     if name := settings.notifications:
         senders["notifications"] = lambda: reporter.notify(name, nightly_run)
     if tracker := settings.issues:
-        senders["issues"] = lambda: reporter.track(tracker, nightly_run)
+        senders["issues"] = lambda: reporter.update_issue(tracker, nightly_run)
     for channel, send in senders.items():
         if not nightly_run.maintenance:
-            problems += reporter.sent(channel, nightly_run, send)
+            problems += reporter.deliver(channel, nightly_run, send)
         elif previous_state.delivered.get(channel, previous_state.finished) >= previous_state.finished:
             reporter.known = reporter.known.with_delivery(channel, nightly_run.finished)
     if monitor := settings.heartbeat:
@@ -165,14 +167,18 @@ def end(config: Order, nightly_run: Night) -> Iterator[str]:
             else heartbeat.is_well(nightly_run, channel_errors)
         )
         reporter.known = replace(reporter.known, alarmed=not is_success)
-        problems += reporter.sent(
+        problems += reporter.deliver(
             "heartbeat",
             nightly_run,
             lambda: heartbeat.end(
-                monitor, config.key(monitor.credential), nightly_run, channel_errors, well=is_success
+                monitor,
+                config.read_credential(monitor.credential),
+                nightly_run,
+                channel_errors,
+                well=is_success,
             ),
         )
-    yield from dict.fromkeys([*problems, *reporter.saved(nightly_run)])
+    yield from dict.fromkeys([*problems, *reporter.save_state(nightly_run)])
 
 
 def test(config: Order) -> Mapping[str, str]:
@@ -182,7 +188,9 @@ def test(config: Order) -> Mapping[str, str]:
         results["heartbeat"] = (
             "not tried: Gatus counts every message as a result"
             if monitor.kind == "gatus"
-            else _try_channel("heartbeat", lambda: heartbeat.test(monitor, config.key(monitor.credential)))
+            else _try_channel(
+                "heartbeat", lambda: heartbeat.test(monitor, config.read_credential(monitor.credential))
+            )
         )
     return results
 
@@ -205,18 +213,20 @@ def first_heartbeat(config: Order) -> Mapping[str, str]:
     if set(results.values()) != {WORKS}:
         return {**results, "heartbeat": "not sent"} if monitor else results
     reporter, message = (
-        _Reporter.of(config),
+        _Reporter.load(config),
         f"Nightly runs of {config.inventory.cluster.name} are installed.",
     )
     is_success = not reporter.known.alarmed
     if monitor:
         results["heartbeat"] = _try_channel(
             "heartbeat",
-            lambda: heartbeat.arm(monitor, config.key(monitor.credential), message, well=is_success),
+            lambda: heartbeat.arm(
+                monitor, config.read_credential(monitor.credential), message, well=is_success
+            ),
         )
     if set(results.values()) == {WORKS} and not reporter.known.finished:
-        reporter.known = reporter.known.begun(time.time())
-        results["saved runs"] = next(reporter.saved(None), WORKS)
+        reporter.known = reporter.known.with_start(time.time())
+        results["saved runs"] = next(reporter.save_state(None), WORKS)
     return results
 
 
@@ -224,9 +234,11 @@ def _test_channels(config: Order) -> dict[str, str]:
     settings, tests = config.inventory.nightly, dict[str, Callable[[], object]]()
     if name := settings.notifications:
         title = f"Test message from the nightly runs of {config.inventory.cluster.name}"
-        tests["notifications"] = lambda: notifications.send(config.key(name), title, "Nothing is wrong.")
+        tests["notifications"] = lambda: notifications.send(
+            config.read_credential(name), title, "Nothing is wrong."
+        )
     if tracker := settings.issues:
-        tests["issues"] = lambda: issues.test(tracker, config.key(tracker.credential))
+        tests["issues"] = lambda: issues.test(tracker, config.read_credential(tracker.credential))
     if bucket_config := settings.bucket:
         tests["bucket"] = lambda: bucket.test(config, bucket_config)
     return {channel: _try_channel(channel, send) for channel, send in tests.items()}

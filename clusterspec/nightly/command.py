@@ -98,7 +98,7 @@ def run(config: Order, *, test: bool = False, first: bool = False) -> Result:
             return _send_first_heartbeat(config) if first else _report_channels(channels.test(config))
         if config.shard and config.shard.number:
             return _run_shard(config, config.shard)
-        with config.alone():
+        with config.hold_lock():
             return _run_nightly(config)
 
     return guarded(dispatch)

@@ -72,7 +72,7 @@ class Shelf:
         """Record the runs that exist now."""
         return cls(out, frozenset(folder.name for folder in store.folders(out)))
 
-    def added(self) -> Run:
+    def load_new_run(self) -> Run:
         """Load the newest run that was added since then. Raises ``store.UnreadableRun``."""
         new_folders = [folder for folder in store.folders(self.out) if folder.name not in self.before]
         if not new_folders:
@@ -100,7 +100,7 @@ def judged(ended: Ended, tracker: Shelf, selection: str, *, needs_pins: bool = T
     """Evaluate the run that pytest just saved. ``selection`` holds the options allowed to narrow it."""
     blind = [ended.why_unknown] if ended.why_unknown else []
     try:
-        run = tracker.added()
+        run = tracker.load_new_run()
     except store.UnreadableRun as problem:
         return without_record([*blind, text.sentence(str(problem))])
     return concluded(run, blind, selection, failed=ended.code == 1, needs_pins=needs_pins)

@@ -43,7 +43,7 @@ class Memory:
     findings: Mapping[str, tuple[Seen, ...]] = field(default_factory=dict[str, tuple[Seen, ...]])
     to_pin: str = ""
 
-    def begun(self, at: float) -> Memory:
+    def with_start(self, at: float) -> Memory:
         """Record the start of a run. Until the first run finishes, its start counts as the last green finish."""
         ended = {Outcome.GREEN.word: at, **self.ended}
         return replace(self, started=at, finished=self.finished or at, ended=ended)
@@ -62,11 +62,11 @@ class Memory:
         """Record that a channel failed. A channel that has never worked gets the time 0."""
         return self.with_delivery(channel, self.delivered.get(channel, 0.0))
 
-    def of_channels(self, channels: Collection[str]) -> Memory:
+    def keep_channels(self, channels: Collection[str]) -> Memory:
         """Drop the channels that are no longer in the inventory."""
         return replace(self, delivered={name: at for name, at in self.delivered.items() if name in channels})
 
-    def last_told(self, fingerprint: str) -> str:
+    def get_last_outcome(self, fingerprint: str) -> str:
         """Return the outcome last sent to an address, or "" for a new address."""
         return self.told.get(fingerprint, "") if self.told else self.announced
 

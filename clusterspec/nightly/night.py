@@ -59,7 +59,9 @@ def run(config: Order, started: float | None = None) -> Night:
                 evaluation = (
                     shards.joined(config, config.shard, timer.left)
                     if config.shard
-                    else specification(config, timer.left, how=config.drills_in_turn(str(timer.started)))
+                    else specification(
+                        config, timer.left, how=config.build_restore_test_options(str(timer.started))
+                    )
                 )
             if (
                 evaluation.outcome is Outcome.GREEN
@@ -147,7 +149,7 @@ def _run_fault_injection(config: Order, evaluation: Judgement, within: float) ->
     arguments = [*config.arguments(tracker.out), f"--fault={plan.fault.slug}", *plan.tests]
     process_result = session.run(arguments, config.folder, within)
     try:
-        errors = planted_fault.unseen(plan, tracker.added())
+        errors = planted_fault.unseen(plan, tracker.load_new_run())
     except store.UnreadableRun as problem:
         errors = (text.sentence(f"The fault {plan.fault.slug} could not be injected: {problem}"),)
     return plan.fault.slug, (*([process_result.why_unknown] if process_result.why_unknown else []), *errors)

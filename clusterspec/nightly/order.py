@@ -95,7 +95,7 @@ class Order:
         """The nightly state file for this inventory and profile."""
         return self.out / "nights" / f"{self.file.stem}-{self.tier}.json"
 
-    def key(self, name: str) -> Secret:
+    def read_credential(self, name: str) -> Secret:
         """Read the named secret from ``[credentials]``. Raises ``Problem``."""
         return secret(self.inventory, name, _reject_cluster_secret)
 
@@ -113,11 +113,11 @@ class Order:
             *(["--keep"] if self.is_lab else []),
         ]
 
-    def drills_in_turn(self, night: str) -> tuple[str, ...]:
+    def build_restore_test_options(self, night: str) -> tuple[str, ...]:
         """Return the options that select the restore tests due in the nightly run named ``night``."""
         return f"--drill-turn={night}", f"--drill-memory={self.out}"
 
-    def alone(self) -> contextlib.AbstractContextManager[None]:
+    def hold_lock(self) -> contextlib.AbstractContextManager[None]:
         """Hold the lock of this inventory. Raises ``Refused`` if another run holds it."""
         file = self.out / "nights" / f"{self.file.stem}.lock"
         return locks.exclusive(
@@ -158,7 +158,7 @@ class Order:
         results = checks.run(self.inventory)
         specification = collector.result()
         for result in results:
-            if result.wrong and result.check.lost(specification):
+            if result.wrong and result.check.find_blocked_scenarios(specification):
                 yield f"{result.check.name} is missing: {result.wrong}."
 
 

@@ -49,7 +49,9 @@ def planned(faults: Iterable[Fault], day: date, green: Judged, target: Target) -
         filter(_is_passing_conformance, green.results), key=lambda result: result.scenario.seconds
     )
     for fault in (*sorted_faults[start_index:], *sorted_faults[:start_index]):
-        detectors = [result.scenario for result in passing if fault.turns(name_of(result.scenario))]
+        detectors = [
+            result.scenario for result in passing if fault.is_expected_to_fail(name_of(result.scenario))
+        ]
         controls = [
             result.scenario
             for result in passing

@@ -58,7 +58,10 @@ def run(config: Order, shard: Shard) -> Judgement:
             f"--durations-path={_prepare_durations(config, shard)}",
             "--splitting-algorithm=least_duration",
         )
-        within, restore_options = config.inventory.nightly.deadline, config.drills_in_turn(shard.night)
+        within, restore_options = (
+            config.inventory.nightly.deadline,
+            config.build_restore_test_options(shard.night),
+        )
         evaluation = specification(
             replace(config, out=folder),
             within,
@@ -92,7 +95,7 @@ def joined(config: Order, coordinator: Shard, within: float) -> Judgement:
     errors += [f"{shard}: {reason}" for shard, result in results.items() for reason in result.blind]
     if config.tier == "all" and not missing:
         remaining_seconds = within - (time.monotonic() - started)
-        restore_options = config.drills_in_turn(coordinator.night)
+        restore_options = config.build_restore_test_options(coordinator.night)
         unsharded = specification(
             replace(config, out=_get_folder(config, coordinator)),
             remaining_seconds,

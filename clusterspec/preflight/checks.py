@@ -54,11 +54,15 @@ class Check:
     without: Inventory | None = None
     after: str = ""
 
-    def lost(self, specification: Specification) -> frozenset[str]:
+    def find_blocked_scenarios(self, specification: Specification) -> frozenset[str]:
         """Return the scenarios that cannot be evaluated if this check fails."""
         if self.rights:
-            return specification.needing(self.rights)
-        return specification.lost(self.without) if self.without else specification.using(self.uses)
+            return specification.find_by_permissions(self.rights)
+        return (
+            specification.find_newly_unsupported(self.without)
+            if self.without
+            else specification.find_users(self.uses)
+        )
 
 
 class Denied(Exception):

@@ -52,11 +52,11 @@ class Specification:
         }
         return {name: reason for name, reason in reasons.items() if reason}
 
-    def lost(self, inventory: Inventory) -> frozenset[str]:
+    def find_newly_unsupported(self, inventory: Inventory) -> frozenset[str]:
         """Return the scenarios that would become unsupported with this reduced inventory."""
         return frozenset(self._find_unsupported(inventory).keys() - self.unsupported.keys())
 
-    def using(self, names: Collection[str]) -> frozenset[str]:
+    def find_users(self, names: Collection[str]) -> frozenset[str]:
         """Return the supported scenarios that use one of these fixtures, or have one of these needs."""
         supported = self.scenarios.keys() - self.unsupported.keys()
         return frozenset(
@@ -65,7 +65,7 @@ class Specification:
             if name in supported and not {*scenario.uses, *scenario.needs}.isdisjoint(names)
         )
 
-    def needing(self, rights: Collection[str]) -> frozenset[str]:
+    def find_by_permissions(self, rights: Collection[str]) -> frozenset[str]:
         """Return the supported scenarios that required any of these permissions in the recorded run."""
         recorded = {name: needed for profile in committed().values() for name, needed in profile.items()}
         return frozenset(

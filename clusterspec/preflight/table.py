@@ -25,7 +25,11 @@ _DEFAULT_WIDTH = 100
 
 def needed(results: Iterable[Result], specification: Specification) -> tuple[Result, ...]:
     """Keep the results for prerequisites that a supported scenario uses or that the inventory names."""
-    return tuple(result for result in results if result.check.without or result.check.lost(specification))
+    return tuple(
+        result
+        for result in results
+        if result.check.without or result.check.find_blocked_scenarios(specification)
+    )
 
 
 def rows(results: Iterable[Result], specification: Specification) -> Iterator[Row]:
@@ -38,7 +42,9 @@ def missing(results: Iterable[Result], specification: Specification) -> Iterator
     """Yield a row for each failed prerequisite."""
     for result in results:
         if result.wrong:
-            blocked_scenarios = specification.chapters(result.check.lost(specification)) or "none"
+            blocked_scenarios = (
+                specification.chapters(result.check.find_blocked_scenarios(specification)) or "none"
+            )
             yield "MISSING", f"{result.check.name}: {result.wrong}", blocked_scenarios, result.change
 
 

@@ -168,7 +168,7 @@ class Redactor:
         since, redacted = self._cleaned.get(value, (-1, ""))
         generation = self._generation  # another thread may learn a secret meanwhile
         try:
-            if since < 0 or self.affected(value.encode("utf-8", "backslashreplace"), since):
+            if since < 0 or self.needs_rescan(value.encode("utf-8", "backslashreplace"), since):
                 redacted = self._redact(words.clean(value))
         except Exception:  # noqa: BLE001 - an unchecked text must not be written
             return WITHHELD
@@ -177,7 +177,7 @@ class Redactor:
         self._cleaned[value] = (generation, redacted)
         return redacted
 
-    def affected(self, content: bytes, since: int) -> bool:
+    def needs_rescan(self, content: bytes, since: int) -> bool:
         """Whether these bytes may hold a secret registered after this generation, and must be redacted again."""
         return len(self._weak) > self._marks[since].weak or bool(self.leaks(content, since))
 
@@ -206,7 +206,7 @@ class Redactor:
             names.add("an archive that could not be checked")
         return tuple(sorted(names))
 
-    def scrubbed(self, content: bytes) -> bytes | None:
+    def redact_archive(self, content: bytes) -> bytes | None:
         """Return a redacted copy of a zip or PNG file, or None for other formats."""
         return packed.rewritten(content, self.text, self.document)
 

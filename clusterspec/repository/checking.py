@@ -40,7 +40,7 @@ class Terms:
         """Parse the files that the rules need."""
         return read(self.root, temporary, self.kinds)
 
-    def judge(self, repository: Repository) -> Audit:
+    def run_audit(self, repository: Repository) -> Audit:
         """Check the rules."""
         repository = replace(repository, provided=self.provided)
         return audit(repository, self.rules, self.waivers, datetime.now(UTC).date())
@@ -60,7 +60,7 @@ def terms(root: Path, waivers_file: Path, baseline_file: Path | None, enable: It
     )
     config = Terms(
         root,
-        repo_settings.applied(discover().values()),
+        repo_settings.configure_rules(discover().values()),
         replace(allowed, excluded=repo_settings.exclude),
         repo_settings.provided,
     )

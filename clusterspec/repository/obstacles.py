@@ -40,7 +40,7 @@ def of(root: Path) -> list[str]:
     except stored.BadFile as error:
         return [f"not checked: {error}"]
     terms = replace(terms, rules=tuple(rule for rule in terms.rules if rule.slug in RULES))
-    audit = terms.judge(terms.read())
+    audit = terms.run_audit(terms.read())
     # Flux ignores the health checks of a Kustomization that waits for all its objects.
     ignored = {
         (_HEALTH_CHECKS, str(kustomization))

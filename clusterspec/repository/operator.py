@@ -111,7 +111,7 @@ class Operator:
 
     def issues(self) -> list[Issue]:
         """Run TFLint in each Terraform folder. `--recursive` would start it in every folder of the checkout."""
-        names = files.discover(self.repository.path.absolute()).ending(".tf")
+        names = files.discover(self.repository.path.absolute()).with_suffixes(".tf")
         folders = sorted({posixpath.dirname(name) or "." for name in names})
         return [issue for folder in folders for issue in self._lint(f"--chdir={folder}")]
 

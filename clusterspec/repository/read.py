@@ -40,7 +40,7 @@ def read(
     parsed = time.perf_counter()
     objects = tuple(obj for obj in written(documents) if obj.group != "kustomize.config.k8s.io")
     known_scopes = scopes(objects)
-    objects = tuple(map(known_scopes.without_wrong, objects))
+    objects = tuple(map(known_scopes.normalize_namespace, objects))
     index = Index(repo_files, documents, unparsed)
     sources = Sources(objects, repo_files.folders)
     local_charts = charts.charts(documents)
@@ -57,18 +57,18 @@ def read(
             for cluster in clusters
             for release in charts.releases(cluster.objects, local_charts, index.by_file)
         ]
-        releases = list(helm.rendered(releases))
+        releases = list(helm.render_releases(releases))
         rendering.unread += _find_missing_charts(releases, sources)
         others = Others(rendering, helm, objects, sources.own)
         others.read(flux_objects, tell=not clusters)
         unused = [obj for obj in others.unused if not NOT_APPLIED.search(obj.file)]
         releases += (
             *others.releases,
-            *helm.rendered(list(charts.releases(others.applied, local_charts, index.by_file))),
+            *helm.render_releases(list(charts.releases(others.applied, local_charts, index.by_file))),
         )
         unused_releases = [
             *others.unused_releases,
-            *helm.rendered(list(charts.releases(unused, local_charts, index.by_file))),
+            *helm.render_releases(list(charts.releases(unused, local_charts, index.by_file))),
         ]
     deployed = [*flux_objects, *others.applied]
     if not flux_objects:

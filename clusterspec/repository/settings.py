@@ -46,7 +46,7 @@ class Settings:
         is_enabled = not rule.optional or rule.slug in self.enable or ALL in self.enable
         return is_enabled and rule.slug not in self.disable
 
-    def applied(self, rules: Iterable[Decision]) -> tuple[Decision, ...]:
+    def configure_rules(self, rules: Iterable[Decision]) -> tuple[Decision, ...]:
         """Return the rules with these settings applied. Disabled rules remain, but are always skipped."""
         return tuple(map(self._configure_rule, rules))
 

@@ -92,7 +92,7 @@ class Dealer(LoadScheduling):
             for index, node in self._find_runnable():
                 task = self._tasks[index]
                 continues_group = task is not None and task.group in self._group_workers
-                if continues_group or self._limiter.admits(len(self._list_running())):
+                if continues_group or self._limiter.can_start(len(self._list_running())):
                     self._send(index, node)
                 else:
                     break
@@ -111,9 +111,9 @@ class Dealer(LoadScheduling):
                 idle = self._list_idle_workers()
 
     def _can_start(self, task: Task, unfinished: Sequence[Task]) -> bool:
-        if any(task.awaited(unfinished)):
+        if any(task.find_prerequisites(unfinished)):
             return False
-        return all(task.apart(other) for other in self._get_tasks(self._list_running()))
+        return all(task.can_run_with(other) for other in self._get_tasks(self._list_running()))
 
     def _send(self, index: int, node: Any) -> None:
         self.pending.remove(index)

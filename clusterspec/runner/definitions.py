@@ -44,7 +44,7 @@ class Definition:
         return f'{display_path}:{code.co_firstlineno} "{self.context.parser.name}"'
 
     @property
-    def judges(self) -> bool:
+    def has_assertion(self) -> bool:
         """Whether the step function contains an assertion or a wait that can fail."""
         code = inspect.unwrap(self.function).__code__
         body = _parse_functions(code.co_filename).get(code.co_firstlineno)
@@ -61,7 +61,7 @@ class Definitions:
         self._reachable: dict[pytest.Item | pytest.Collector | None, tuple[Definition, ...]] = {}
         self._matching: dict[tuple[object, str, str], tuple[Definition, ...]] = {}
 
-    def of(self, item: pytest.Item, step: Step) -> tuple[Definition, ...]:
+    def find_matching(self, item: pytest.Item, step: Step) -> tuple[Definition, ...]:
         """Every visible definition that matches this step; there should be exactly one."""
         key = (item.parent, step.type, step.name)
         if key not in self._matching:
@@ -77,7 +77,7 @@ class Definitions:
         """Parameters of step functions that no fixture, step text or earlier step provides."""
         provided: set[str] = set(_RESERVED)
         for step in steps:
-            for definition in self.of(item, step)[:1]:
+            for definition in self.find_matching(item, step)[:1]:
                 parsed_arguments = definition.context.parser.parse_arguments(step.name) or {}
                 for name in get_required_args(definition.function):
                     if (
@@ -93,7 +93,7 @@ class Definitions:
         """Whether a definition of this step uses the fixture, directly or through another one."""
         return any(
             self._depends_on(item, name, fixture, frozenset())
-            for definition in self.of(item, step)
+            for definition in self.find_matching(item, step)
             for name in inspect.signature(definition.function).parameters
         )
 
@@ -101,7 +101,7 @@ class Definitions:
         """The step functions of these steps and all fixtures that they use, directly or not, by name."""
         functions: dict[str, Callable[..., object]] = {}
         for step in steps:
-            for definition in self.of(item, step):
+            for definition in self.find_matching(item, step):
                 functions[definition.function.__qualname__] = definition.function
                 for name in inspect.signature(definition.function).parameters:
                     self._add_dependencies(item, name, functions)

@@ -70,11 +70,11 @@ class Task:
         """The resources that the task locks while it runs; None means the whole cluster."""
         return frozenset() if self.is_watched else self.touches
 
-    def apart(self, other: Task) -> bool:
+    def can_run_with(self, other: Task) -> bool:
         """Return whether the locks of the two tasks allow them to run concurrently."""
         return self.locks is not None and other.locks is not None and not self.locks & other.locks
 
-    def awaited(self, tasks: Iterable[Task]) -> Iterator[Task]:
+    def find_prerequisites(self, tasks: Iterable[Task]) -> Iterator[Task]:
         """Yield the tasks that must finish before this one starts. ``tasks`` must be in run order."""
         for other in tasks:
             # A task that locks the whole cluster never overtakes others: after its power cut, they would have to wait
@@ -140,7 +140,7 @@ def _simulate_phase(tasks: Sequence[Task], workers: int) -> tuple[list[Task], fl
         for task in tuple(waiting):
             if len(running) >= workers:
                 break
-            if all(task.apart(other) for _, _, other in running):
+            if all(task.can_run_with(other) for _, _, other in running):
                 waiting.remove(task)
                 heapq.heappush(running, (now + task.seconds, len(started), task))
                 started.append(task)
@@ -154,7 +154,9 @@ def _sum_conflicting_seconds(task: Task, tasks: Iterable[Task]) -> float:
         return 0.0
     if not task.touches:
         return task.seconds
-    return sum(other.seconds for other in tasks if other is task or (other.touches and not other.apart(task)))
+    return sum(
+        other.seconds for other in tasks if other is task or (other.touches and not other.can_run_with(task))
+    )
 
 
 @dataclass(slots=True)

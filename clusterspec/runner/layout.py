@@ -123,7 +123,9 @@ def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
         return [argument]
     if path.is_relative_to(suite.steps):
         return [argument if _is_in_checkout(config) and not suite.own else f"{path}{colons}{test}"]
-    step_module = suite.twin(path) if path.is_file() else suite.steps / path.relative_to(suite.features)
+    step_module = (
+        suite.get_step_module(path) if path.is_file() else suite.steps / path.relative_to(suite.features)
+    )
     collects_feature = suite.own and (path.is_dir() or not step_module.exists())
     return [
         f"{collect_path}{colons}{test}"
@@ -169,7 +171,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Mod
     suite = containing(parent.config, file_path)
     if suite is None or not suite.own or file_path.suffix != ".feature":
         return None
-    if not file_path.is_relative_to(suite.features) or suite.twin(file_path).is_file():
+    if not file_path.is_relative_to(suite.features) or suite.get_step_module(file_path).is_file():
         return None
     return Feature.from_parent(parent, path=file_path, nodeid=_make_node_id(parent.config, suite, file_path))
 

@@ -46,7 +46,7 @@ def of_a_target(target: Target) -> tuple[str, ...]:
 def _list_lab_products() -> Iterable[tuple[str, str]]:
     versions = pins.load()
     for product in (
-        *versions.installed(),
+        *versions.conda_pins(),
         *versions.modules,
         *versions.wheels,
         *versions.pythons,

@@ -74,7 +74,7 @@ class Log:
         )
         self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *fresh))
 
-    def remark(self, findings: Sorted[Finding]) -> None:
+    def record_non_failing(self, findings: Sorted[Finding]) -> None:
         """Record warnings and accepted findings, ignoring duplicates. Neither fails the scenario."""
         scenario = self.scenario
         known = {(cause.object, cause.reason) for cause in (*scenario.warnings, *scenario.accepted)}

@@ -78,7 +78,7 @@ class Places:
     _since: tuple[float, float] | None = None
     is_adaptive: bool = False
 
-    def admits(self, running: int) -> bool:
+    def can_start(self, running: int) -> bool:
         """Return whether another scenario may start. The caller must then start it: a sample is used once."""
         if running < self.usual:
             slowdown = deadlines.measure_slowdown(_LOAD_WINDOW) if self.is_adaptive else 1.0

@@ -222,7 +222,7 @@ class Promises:
         patterns = {
             filled(pattern, self._settings)
             for outage, pattern in _list_fault_patterns()
-            if outage.turns(name)
+            if outage.is_expected_to_fail(name)
         }
         for pattern in sorted(patterns):
             if pattern in self._objects:

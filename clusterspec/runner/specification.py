@@ -149,7 +149,7 @@ def of_sentences(items: Iterable[pytest.Item], definitions: Definitions, root: P
     for item in items:
         scenario = scenarios.rendered(item)
         for step in scenario.steps:
-            defined = definitions.of(item, step)
+            defined = definitions.find_matching(item, step)
             place = f"{_get_feature_path(item, root)}:{step.line_number}"
             complaint = None
             if not defined:
@@ -160,7 +160,7 @@ def of_sentences(items: Iterable[pytest.Item], definitions: Definitions, root: P
             elif len(defined) > 1:
                 places = " and ".join(sorted(definition.place(root) for definition in defined))
                 complaint = Complaint(place, f"{len(defined)} definitions match “{step.name}”: {places}")
-            elif step.type == "then" and not next(iter(defined)).judges:
+            elif step.type == "then" and not next(iter(defined)).has_assertion:
                 where = next(iter(defined)).place(root)
                 complaint = Complaint(
                     place, f"“{step.name}” asserts nothing: {where} has no assert, no eventually"

@@ -69,7 +69,7 @@ class Format:
             content = self.migrations[old_version](content)
         return content
 
-    def versioned(self, content: Mapping[str, Any]) -> Document:
+    def add_version(self, content: Mapping[str, Any]) -> Document:
         """Add the version key to the content."""
         return {KEY: self.version, **content}
 
@@ -95,7 +95,7 @@ class Format:
 
     def write(self, file: Path, content: Mapping[str, Any]) -> bytes:
         """Replace a file atomically with JSON, and return its bytes. Raises OSError."""
-        document = self.versioned(content)
+        document = self.add_version(content)
         if self.indented:
             serialized = json.dumps(document, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
         else:

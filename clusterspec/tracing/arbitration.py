@@ -124,7 +124,7 @@ def _apply_known_issue(finding: Finding, issue: Finding | None) -> Finding:
     if finding.suspect and finding.rule is KEY_NOT_FOUND:
         return issue  # the key is optional, and an issue of its object does not make it needed
     if discover()[issue.slug].is_structural:
-        return replace(issue, affects=finding.affects).quoting(headline(finding))
+        return replace(issue, affects=finding.affects).with_evidence(headline(finding))
     return replace(
         finding,
         slug=issue.slug,
@@ -181,7 +181,7 @@ def _with_symptoms(issue: Finding, symptoms: Sequence[Finding]) -> Finding:
         affects=tuple(dict.fromkeys(host for symptom in symptoms for host in symptom.affects)),
         path=symptoms[0].path,
         symptom=symptoms[0].symptom,
-    ).quoting(headline(symptoms[0]))
+    ).with_evidence(headline(symptoms[0]))
 
 
 def _is_for_other_host(issue: Finding, scenario: Scenario) -> bool:

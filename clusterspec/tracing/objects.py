@@ -69,7 +69,7 @@ def traced(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link] = 
         change=str(root_cause.change or ""),
         path=path_of(snapshot, root_cause, hops),
         rule=finding.rule,
-    ).quoting(*{str(quote): quote for link in quoting for quote in link.evidence}.values())
+    ).with_evidence(*{str(quote): quote for link in quoting for quote in link.evidence}.values())
 
 
 def behind(

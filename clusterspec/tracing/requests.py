@@ -116,4 +116,4 @@ def with_way(cause: Finding, failure: FailedRequest, *behind: Ref, connected: bo
         (link for link in traced_links if link.subject == cause.object),
         Link(cause.object, BROKEN, cause.reason),
     )
-    return replace(cause, path=(*before, broken), symptom=failure.symptom).quoting(str(failure))
+    return replace(cause, path=(*before, broken), symptom=failure.symptom).with_evidence(str(failure))

@@ -193,7 +193,7 @@ def _test_pod_connections(
     kinds = set(map(type, outcomes.values()))
     if kinds == {Connected} and request.trace.symptom == "timeout":
         policies = [cause for cause in suspects if cause.object.kind == "NetworkPolicy"]
-        confirmed = [replace(policy, suspect=False).quoting(*evidence) for policy in policies]
+        confirmed = [replace(policy, suspect=False).with_evidence(*evidence) for policy in policies]
         return confirmed or suspects
     if kinds == {Refused} and (service := _first_service(path)):
         message = "its ready pods refuse connections at its targetPort"

@@ -74,6 +74,6 @@ def _is_redeclared(observation: Look, delivery: Delivery) -> bool:
 def _explain_unknown_files(change: Change) -> str:
     if not change.commit or change.files is not None:
         return ""
-    if change.history and change.history.resolved(change.commit):
+    if change.history and change.history.resolve_commit(change.commit):
         return "without the commits before it (`git fetch --unshallow`)"
     return "without a checkout that has it (--repository)"

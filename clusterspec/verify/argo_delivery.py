@@ -163,7 +163,7 @@ class _Branches:
         return min(filter(None, map(moment, times)), default=None)
 
     def _get_remote_tips(self, branch: str) -> list[str]:
-        return self.change.history.pushed(branch) if self.change.history else []
+        return self.change.history.list_remote_tips(branch) if self.change.history else []
 
     def _is_default(self, branch: str) -> bool:
         if self._get_remote_tips(argocd.DEFAULT_BRANCH) and self._get_remote_tips(branch):

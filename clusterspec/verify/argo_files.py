@@ -182,4 +182,4 @@ def _list_declared_objects(history: History, commit: str, files: Iterable[str]) 
 
 
 def _read_file(history: History, commit: str, file: str) -> str:
-    return history.said("cat-file", "blob", f"{commit}:{file}")
+    return history.git_output("cat-file", "blob", f"{commit}:{file}")

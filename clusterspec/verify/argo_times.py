@@ -34,14 +34,14 @@ def committed(change: Change, files: Iterable[str] = ()) -> datetime | None:
     """Return the time of the change's last commit, or of its last commit that touched these files."""
     paths = (f":(top,literal){file}" for file in sorted(files))
     options = ("--max-count=1", "--no-show-signature", "--format=%ct", change.commit, "--", *paths)
-    seconds = change.history.said("log", *options) if change.history and change.commit else ""
+    seconds = change.history.git_output("log", *options) if change.history and change.commit else ""
     return datetime.fromtimestamp(int(seconds), UTC) if seconds.isdigit() else None
 
 
 def _get_push_time(change: Change, branch: str) -> datetime | None:
     """Return the push time from the reflog, which only the checkout that pushed has."""
     options = ("--walk-reflogs", "--remotes", "--max-count=200", "--date=unix", "--format=%H %gd %gs")
-    log = change.history.said("log", "--no-show-signature", *options) if change.history else ""
+    log = change.history.git_output("log", "--no-show-signature", *options) if change.history else ""
     branches = USUAL_DEFAULTS if branch == argocd.DEFAULT_BRANCH else (branch,)
     pushes = (match for match in _PUSH.finditer(log) if match["branch"] in branches)
     times = (int(match["time"]) for match in pushes if match["commit"] == change.commit)

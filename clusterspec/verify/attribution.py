@@ -34,7 +34,7 @@ class Attribution:
     scenarios: Sequence[Scenario]
     starts: suspects.Starts
 
-    def of(self, entry: Entry) -> Entry:
+    def attribute(self, entry: Entry) -> Entry:
         """Return a problem with its change, its commit, and the command that reverts it."""
         before, now, cause = self.comparison.before, self.comparison.now, entry.cause
         if before is None:
@@ -51,7 +51,7 @@ class Attribution:
             else self._find_commit(nearby_changes)
         )
         if nearby_changes or direct_origin:
-            is_known = self._was_looked_for(entry) or self.comparison.is_of_objects(entry.scenarios)
+            is_known = self._was_looked_for(entry) or self.comparison.has_snapshot_check(entry.scenarios)
             cause = _with_change(cause, nearby_changes, blame, "" if is_known else _MAY_BE_OLDER)
             return replace(entry, cause=_blame_changed_side(cause, nearby_changes))
         if not self._was_looked_for(entry):

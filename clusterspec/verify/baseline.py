@@ -36,7 +36,7 @@ class Baseline:
         if not self._is_chosen:
             self._earlier, self._is_chosen = self._choose_baseline(snapshot, now), True
         target = self._target
-        committed = target.history.committed(target.commit) if target else ""
+        committed = target.history.get_commit_time(target.commit) if target else ""
         return Comparison(self._earlier, now, is_of_a_commit=target is not None, committed=committed)
 
     def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> Earlier | None:

@@ -66,7 +66,7 @@ class Change:
         for other in sorted(set(earlier) - {"", commit}):
             if history.contains(commit, other) and (not newest or history.contains(other, newest)):
                 newest = other
-        return cls(history, newest or history.resolved(f"{commit}~"), commit)
+        return cls(history, newest or history.resolve_commit(f"{commit}~"), commit)
 
     @property
     def before(self) -> Fingerprint | None:
@@ -85,10 +85,10 @@ class Change:
         A kustomization includes its bases, components, patches and generator files. A plain folder includes all
         manifests below it. A chart includes its own files and its file:// dependencies.
         """
-        inputs = self.reading(folders)
+        inputs = self.find_inputs(folders)
         return inputs.changed[0] if inputs else None
 
-    def reading(
+    def find_inputs(
         self, places: tuple[str, ...], routes: tuple[Route, ...] = ((),), *, whole: bool = False
     ) -> Reading | None:
         """Return the inputs of folders, charts or files in an artifact. ``whole`` includes all its files."""
@@ -118,13 +118,13 @@ class Change:
         all_files = NOTHING.union(*read)
         return Reading(all_files, changed, generated, all_files - present)
 
-    def substituting(self, variables: Iterable[str]) -> set[str]:
+    def find_variable_users(self, variables: Iterable[str]) -> set[str]:
         """Return the files that refer to any of these variables as ${NAME}, with or without a default."""
         names = "|".join(sorted(name for name in variables if re.fullmatch(r"\w+", name)))
         if not (self.history and names):
             return set()
         pattern = rf"\$\{{#?({names})([^A-Za-z0-9_]|$)"
-        grep_output = self.history.said(
+        grep_output = self.history.git_output(
             "grep", "--full-name", "--no-color", "-zlE", pattern, self.commit, "--", ":/"
         )
         return {name.partition(":")[2] for name in grep_output.split("\0") if name}
@@ -135,7 +135,7 @@ class Change:
             return (self.history.manifests(commit, file) if self.history else None) or []
         return []
 
-    def declared(self, commit: str, file: str) -> set[tuple[str, str]]:
+    def list_declared_objects(self, commit: str, file: str) -> set[tuple[str, str]]:
         """Return the kinds and names of the objects in a file."""
         manifests = self.manifests(commit, file)
         identities = (

@@ -41,7 +41,7 @@ class Forge:
     link: str = ""
 
     @classmethod
-    def of(cls, address: str, environment: Mapping[str, str]) -> Forge:
+    def from_url(cls, address: str, environment: Mapping[str, str]) -> Forge:
         """Create a client from a repository's web URL, or from the current CI workflow if the URL is "".
 
         The repository's API URL is also accepted, and is required for GitHub Enterprise Server.

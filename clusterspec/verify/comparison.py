@@ -84,7 +84,7 @@ class Comparison:
         if self.earlier is None or (scenario == promises.STILL_SERVED and not cause.warning):
             return "new"
         if not findings.identities(cause).isdisjoint(self._old) or (
-            scenario not in _SNAPSHOT_SCENARIOS and self.earlier.had(scenario, cause)
+            scenario not in _SNAPSHOT_SCENARIOS and self.earlier.had_finding(scenario, cause)
         ):
             return "new" if self._has_spread(cause) else "still there"
         is_on_a_changed_path = self._is_on_a_changed_path(cause)
@@ -99,7 +99,7 @@ class Comparison:
         return "older" if self._began_before_the_change(cause) else "new"
 
     @staticmethod
-    def is_of_objects(scenarios: Iterable[str]) -> bool:
+    def has_snapshot_check(scenarios: Iterable[str]) -> bool:
         """Whether any of these scenarios is a snapshot check, which every verification runs."""
         return not _SNAPSHOT_SCENARIOS.isdisjoint(scenarios)
 

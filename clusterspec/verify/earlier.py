@@ -53,7 +53,7 @@ class Earlier:
         runs = filter(None, map(self._load, self.folders)) if self.folders else (self.run,)
         return (result for run in runs for result in run.scenarios if result.id == scenario)
 
-    def had(self, scenario: str, cause: Cause) -> bool:
+    def had_finding(self, scenario: str, cause: Cause) -> bool:
         """Whether the last verdict on a scenario had this finding."""
         result = self.last_result(scenario, cause.affects)
         return (

@@ -70,7 +70,7 @@ def _list_changed_keys(difference: Difference) -> Iterator[str]:
 
 def _read_generator_file(change: Change, commit: str, file: str, _: Ref) -> Iterator[tuple[str, object]]:
     """Yield the keys and values of a generator's input: an env file, or the content of a single key."""
-    content = change.history.said("cat-file", "blob", f"{commit}:{file}") if change.history else ""
+    content = change.history.git_output("cat-file", "blob", f"{commit}:{file}") if change.history else ""
     lines = [line.strip() for line in content.splitlines() if line.strip()[:1] not in {"", "#"}]
     assignments = [*filter(None, map(_ASSIGNMENT.fullmatch, lines))]
     yield from (

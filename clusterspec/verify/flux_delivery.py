@@ -56,7 +56,7 @@ def deliveries(
 
 
 def _is_pinned(inputs: Inputs, content: Content) -> bool:
-    return {inputs.progress.standing(chain.links[0]) for chain in content.ways} == {"elsewhere"}
+    return {inputs.progress.classify_source(chain.links[0]) for chain in content.ways} == {"elsewhere"}
 
 
 def _read_status(snapshot: Snapshot, ref: Ref) -> Delivery:
@@ -102,12 +102,12 @@ def _apply_change(inputs: Inputs, delivery: Delivery) -> Delivery:
     )
     edited_settings = inputs.settings((ref, "") for ref in kustomization.substitutes_from)
     settings = [setting for setting in edited_settings if _may_use(inputs.change, content, setting)]
-    source_files, source_lag = inputs.of_sources(kustomization.source)
+    source_files, source_lag = inputs.find_source_edits(kustomization.source)
     files = together(
         (
             content.files,
             source_files,
-            inputs.redeclared(delivery.object),
+            inputs.find_spec_edits(delivery.object),
             *(edited.edit.files for edited in settings),
         )
     )
@@ -120,7 +120,7 @@ def _apply_change(inputs: Inputs, delivery: Delivery) -> Delivery:
         if delivery.stage in {"applied", "checking"}
         else ""
     )
-    has_pending_work = lag or unread or inputs.redeclared(delivery.object) != NOTHING
+    has_pending_work = lag or unread or inputs.find_spec_edits(delivery.object) != NOTHING
     if kustomization.is_suspended and has_pending_work:
         return replace(delivery, stage="held", why="it is suspended")
     if lag:
@@ -136,7 +136,7 @@ def _apply_change(inputs: Inputs, delivery: Delivery) -> Delivery:
 def _may_use(change: Change, content: Content, setting: Setting) -> bool:
     if content.reading is None or ANY in setting.edit.keys:
         return True
-    return not content.reading.files.isdisjoint(change.substituting(setting.edit.keys))
+    return not content.reading.files.isdisjoint(change.find_variable_users(setting.edit.keys))
 
 
 def _describe_stale_input(

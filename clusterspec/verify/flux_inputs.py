@@ -71,18 +71,22 @@ class Inputs:
     def content(self, source: Ref, places: Sequence[str]) -> Content:
         """Return the part of the change that affects these folders and files of a source."""
         all_chains = [*flux_sources.ways(self.snapshot, source)]
-        own_chains = [chain for chain in all_chains if self.progress.standing(chain.links[0]) != "foreign"]
+        own_chains = [
+            chain for chain in all_chains if self.progress.classify_source(chain.links[0]) != "foreign"
+        ]
         if not own_chains:
             return Content()
         routes = tuple(chain.route for chain in own_chains)
-        reading = self.change.reading(tuple(places), routes)
+        reading = self.change.find_inputs(tuple(places), routes)
         if reading and not reading.files and len(own_chains) < len(all_chains):
             # The kustomization is in another repository and cannot be read, so assume that it uses every file.
-            reading = self.change.reading((".",), routes, whole=True)
+            reading = self.change.find_inputs((".",), routes, whole=True)
         # Which folder of a repository has been packed into an OCI artifact is not recorded.
         is_packed = any(chain.links[0].kind != "GitRepository" for chain in own_chains)
         if reading is None or (is_packed and not (reading.files and places[0].strip("./"))):
-            known = (chain for chain in own_chains if self.progress.standing(chain.links[0]) != "elsewhere")
+            known = (
+                chain for chain in own_chains if self.progress.classify_source(chain.links[0]) != "elsewhere"
+            )
             return Content(tuple((chain, None) for chain in known))
         return Content(
             tuple(zip(own_chains, reading.changed, strict=True)),
@@ -94,15 +98,15 @@ class Inputs:
         lags = [*filter(None, map(self.progress.lag, content.ways))]
         return min(lags, key=lambda lag: lag[0] != "held", default=None)
 
-    def redeclared(self, ref: Ref) -> Files:
+    def find_spec_edits(self, ref: Ref) -> Files:
         """Return the files in which the change edited an object's spec, ignoring ``spec.suspend``."""
         object_edit = self._find_edit(ref)
         return object_edit.files if object_edit.keys - {"suspend"} else NOTHING
 
-    def of_sources(self, source: Ref) -> tuple[Files, Lag | None]:
+    def find_source_edits(self, source: Ref) -> tuple[Files, Lag | None]:
         """Return the files that edited a consumer's sources, and the first such source not yet reconciled."""
         links = {link for chain in flux_sources.ways(self.snapshot, source) for link in chain.links}
-        edited = {link: files for link in sorted(links) if (files := self.redeclared(link)) != NOTHING}
+        edited = {link: files for link in sorted(links) if (files := self.find_spec_edits(link)) != NOTHING}
         return together(edited.values()), next(self._find_unreconciled(edited), None)
 
     def settings(self, named: Iterable[tuple[Ref, str]]) -> Iterator[Setting]:

@@ -34,9 +34,9 @@ def unless_left_undone(inputs: Inputs, delivery: Delivery, unread: Collection[st
     if not delivery.files:
         return delivery
     objects = _ChangedObjects(inputs, delivery.object, delivery.files, content.reading)
-    if kept := sorted(objects.unpruned()):
+    if kept := sorted(objects.find_unpruned()):
         return replace(delivery, stage="held", why=f"it does not prune, so it has left {_format_names(kept)}")
-    if skipped := sorted(objects.skipped()):
+    if skipped := sorted(objects.find_skipped()):
         return replace(delivery, stage="held", why=f"it leaves {_format_names(skipped)} alone")
     return delivery
 
@@ -57,7 +57,7 @@ def _find_unlisted_files(change: Change, read: Collection[str], unread: Collecti
     moved = set(before.values())
     for file in unread:
         blob = change.history.tree(change.commit).get(file)
-        if file in before or blob in moved or not change.declared(change.commit, file):
+        if file in before or blob in moved or not change.list_declared_objects(change.commit, file):
             continue
         folders = (file.rsplit("/", depth)[0] for depth in range(1, file.count("/") + 1))
         parent_kustomizations = (f"{folder}/{name}" for folder in folders for name in KUSTOMIZATIONS)
@@ -75,7 +75,7 @@ class _ChangedObjects:
         self._before = self._manifests(self._change.since, files | reading.dropped)
         self._now = self._manifests(self._change.commit, files - reading.dropped)
 
-    def unpruned(self) -> Iterator[str]:
+    def find_unpruned(self) -> Iterator[str]:
         """Yield the objects that were removed from Git but still exist."""
         inventory, prunes = (
             appliers.inventory(self._item),
@@ -89,7 +89,7 @@ class _ChangedObjects:
             elif exemption := flux.exemption(self._snapshot.get(ref), "prune"):
                 yield f"{ref} ({exemption})"
 
-    def skipped(self) -> Iterator[str]:
+    def find_skipped(self) -> Iterator[str]:
         """Yield added or edited objects that Flux skips because of a label or annotation, in Git or live."""
         for (kind, name), manifests in self._now.items():
             before = [*map(_strip_flux_metadata, self._before.get((kind, name), ()))]
@@ -114,7 +114,7 @@ class _ChangedObjects:
         yield {"metadata": table(self._item, "spec", "commonMetadata")}
         commit = self._change.commit
         declaring_files = [
-            file for file in self._files if (kind, name) in self._change.declared(commit, file)
+            file for file in self._files if (kind, name) in self._change.list_declared_objects(commit, file)
         ]
         root = posixpath.normpath(str(table(self._item, "spec").get("path") or ".")).strip("./")
         for file in self._reading.files - self._reading.dropped:

@@ -25,12 +25,12 @@ def deliveries(inputs: Inputs) -> Iterator[Delivery]:
         is_packed = "OCIRepository" in {release.chart.kind, chart.maker.kind}
         content = Content() if is_packed else inputs.content(release.chart, chart_paths)
         settings = [*inputs.settings(release.values_from)]
-        source_files, source_lag = inputs.of_sources(release.chart)
+        source_files, source_lag = inputs.find_source_edits(release.chart)
         files = together(
             (
                 content.files,
                 source_files,
-                inputs.redeclared(ref),
+                inputs.find_spec_edits(ref),
                 *(setting.edit.files for setting in settings),
             )
         )

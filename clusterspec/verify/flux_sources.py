@@ -83,7 +83,7 @@ class Progress:
         self._sources = {source.name: source for source in all_sources}
         self._reached = [source for source in all_sources if wanted and any(map(wanted, source.commits))]
 
-    def standing(self, root: Ref) -> Standing:
+    def classify_source(self, root: Ref) -> Standing:
         """Return how a root source relates to the commit."""
         source, history = self._sources.get(str(root)), self._change.history
         if source is None or self._wanted is None:
@@ -97,11 +97,15 @@ class Progress:
             if other.address.partition(" ")[0] == url or not set(other.commits).isdisjoint(source.commits)
         ]
         # Shared commits identify a repository better than its URL, which differs for a mirror or a Service.
-        if history and self._change.files is not None and any(map(history.resolved, source.commits[:1])):
+        if (
+            history
+            and self._change.files is not None
+            and any(map(history.resolve_commit, source.commits[:1]))
+        ):
             same_repository = self._reached
         elif not same_repository and (self._reached or self._change.files is not None):
             return "foreign"
-        pushed = history.pushed(source.branch) if history and source.branch else ()
+        pushed = history.list_remote_tips(source.branch) if history and source.branch else ()
         is_on_its_branch = any(map(self._wanted, pushed)) or any(
             other.address == source.address or (source.branch and other.branch in {source.branch, "HEAD"})
             for other in same_repository
@@ -115,7 +119,7 @@ class Progress:
     def lag(self, chain: Way) -> Lag | None:
         """Return where the commit is delayed in a source chain, if anywhere."""
         root, source = chain.links[0], flux.Source(self._snapshot.get(chain.links[0]))
-        standing, current_commit = self.standing(root), short(commit_of(source.origin)) or "no commit"
+        standing, current_commit = self.classify_source(root), short(commit_of(source.origin)) or "no commit"
         if standing == "elsewhere":
             return "held", f"{root} follows {source.reference}, which is at {current_commit}"
         if standing == "follows":

@@ -29,7 +29,7 @@ def run(config: Order, step: str) -> command.Result:
         return command.run(config)
 
     def run_locked() -> command.Result:
-        with config.alone():
+        with config.hold_lock():
             outcome, reason = before(config) if step == "before" else after(config)
         print(f"{config.inventory.cluster.name}: {text.clean(reason)}")  # noqa: T201 - a command prints
         return command.Result(outcome, {"outcome": outcome.word, "reasons": [reason]})

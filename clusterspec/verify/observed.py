@@ -24,7 +24,7 @@ def line(snapshot: Snapshot, scenarios: Sequence[Scenario], left_out: Sequence[N
         name
         for name, result in results.items()
         if result.verdict in DECIDED
-        and not Comparison.is_of_objects([name])
+        and not Comparison.has_snapshot_check([name])
         and name not in {*promises.OF_HOSTS, promises.URGENT_ALERTS}
     ]
     counts = {

@@ -17,31 +17,33 @@ _FULL_SHA_LENGTHS = (40, 64)
 class History(Checkout):
     """Queries a Git checkout. In a folder that is not a checkout, every query returns an empty result."""
 
-    def resolved(self, name: str) -> str:
+    def resolve_commit(self, name: str) -> str:
         """Return the commit of a name such as HEAD or a tag; "" if there is none."""
-        return self.said("rev-parse", "--verify", "--quiet", "--end-of-options", f"{name}^{{commit}}")
+        return self.git_output("rev-parse", "--verify", "--quiet", "--end-of-options", f"{name}^{{commit}}")
 
     def contains(self, commit: str, ancestor: str) -> bool:
         """Whether a commit is known to be ``ancestor`` or one of its descendants."""
-        return self.said("merge-base", commit, ancestor) == ancestor
+        return self.git_output("merge-base", commit, ancestor) == ancestor
 
-    def pushed(self, branch: str) -> list[str]:
+    def list_remote_tips(self, branch: str) -> list[str]:
         """Return the commits of a branch at each remote, as of the last push or fetch."""
-        return self.said("for-each-ref", "--format=%(objectname)", f"refs/remotes/*/{branch}").split()
+        return self.git_output("for-each-ref", "--format=%(objectname)", f"refs/remotes/*/{branch}").split()
 
     def files(self, after: str, until: str) -> list[str] | None:
         """Return the files that differ between two commits; None if the checkout lacks either."""
-        if not (self.resolved(after) and self.resolved(until)):
+        if not (self.resolve_commit(after) and self.resolve_commit(until)):
             return None
-        changed = self.said("diff", "--name-only", "--no-renames", "--no-relative", "-z", after, until, "--")
+        changed = self.git_output(
+            "diff", "--name-only", "--no-renames", "--no-relative", "-z", after, until, "--"
+        )
         return [name for name in changed.split("\0") if name]
 
-    def committed(self, commit: str) -> str:
+    def get_commit_time(self, commit: str) -> str:
         """Return when a commit was made, in ISO 8601; "" if the checkout lacks it."""
         options = ("--no-patch", "--no-show-signature", "--format=%cI", "--end-of-options")
-        return self.said("show", *options, f"{commit}^{{commit}}")
+        return self.git_output("show", *options, f"{commit}^{{commit}}")
 
-    def said(self, *arguments: str) -> str:
+    def git_output(self, *arguments: str) -> str:
         """Run a read-only Git command and return its output, or "" if it fails."""
         try:
             return self._git(*arguments).decode(errors="replace").strip()
@@ -57,9 +59,9 @@ class Target:
     history: History
 
     @classmethod
-    def named(cls, name: str, history: History) -> Target:
+    def from_revision(cls, name: str, history: History) -> Target:
         """Return the target of ``--revision``. Raises ``Problem``."""
-        commit = history.resolved(name) or name.lower()
+        commit = history.resolve_commit(name) or name.lower()
         if not _SHA.fullmatch(commit):
             raise Problem(
                 f"--revision {name!r} is neither a commit SHA nor a Git ref in {history.folder}",
@@ -68,16 +70,18 @@ class Target:
         return cls(commit, history)
 
     @classmethod
-    def pushed(cls, sources: Iterable[Source], history: History) -> Target | None:
+    def find_unfetched(cls, sources: Iterable[Source], history: History) -> Target | None:
         """Return a commit that the checkout pushed to a tracked branch and the cluster has not fetched yet."""
         for source in sources:
-            for commit in history.pushed(source.branch) if source.branch and source.commits else ():
+            for commit in history.list_remote_tips(source.branch) if source.branch and source.commits else ():
                 if commit != source.commits[0] and history.contains(commit, source.commits[0]):
                     return cls(commit, history)
         return None
 
     @classmethod
-    def fetched(cls, sources: Iterable[Source], history: History, tried: Collection[str]) -> Target | None:
+    def find_newly_fetched(
+        cls, sources: Iterable[Source], history: History, tried: Collection[str]
+    ) -> Target | None:
         """Return a fetched commit that descends from one in ``tried``, if the checkout has it."""
         fetched = (commit for source in sources for commit in source.commits[:1] if commit not in tried)
         newer = (commit for commit in fetched if any(history.contains(commit, old) for old in tried))

@@ -137,7 +137,7 @@ def decide(evidence: Evidence) -> Verification:
     observation, target, failed_command = evidence.look, evidence.target, evidence.failed_command
     verification = compare(observation.comparison, evidence.digests, evidence.scenarios, observation.pending)
     attribution = Attribution(observation.comparison, evidence.history, evidence.scenarios, evidence.starts)
-    new_problems = _merge_by_change(map(attribution.of, verification.problems))
+    new_problems = _merge_by_change(map(attribution.attribute, verification.problems))
     outcome = applied.outcome(observation)
     pending = (
         *(f"{name}: {reason}" for name, reason in observation.pending.items()),
@@ -276,7 +276,7 @@ def _classify_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
     if comparison.earlier is None or (entry.cause.object and not entry.scenarios):
         return comparison.age("", entry.cause)
     age = comparison.age(entry.scenarios[0], entry.cause) if entry.cause.object else "new"
-    if age != "new" or comparison.is_of_objects(entry.scenarios):
+    if age != "new" or comparison.has_snapshot_check(entry.scenarios):
         return age
     results = [comparison.earlier.last_result(scenario, entry.cause.affects) for scenario in entry.scenarios]
     failures = [result for result in results if result and result.verdict is Verdict.FAIL]
@@ -298,7 +298,7 @@ def _classify_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
 def _was_decided(comparison: Comparison, entry: Entry) -> bool:
     """Whether an unknown result casts doubt on the change. It does not if it was always unknown."""
     earlier = comparison.earlier
-    if earlier is None or comparison.is_of_objects(entry.scenarios):
+    if earlier is None or comparison.has_snapshot_check(entry.scenarios):
         return True
     return any(
         earlier.last_result(scenario) or not earlier.has_tried(scenario) for scenario in entry.scenarios

@@ -197,7 +197,7 @@ class Watch:
         )
         attempted = {commit_of(revision.attempted) for revision in revisions_before} - {""}
         if attempted and self._history and not self._target:
-            self._target = Target.fetched(delivery.sources(snapshot), self._history, attempted)
+            self._target = Target.find_newly_fetched(delivery.sources(snapshot), self._history, attempted)
         if attempted and self._target and (previous_change.comparison is None or not previous_change.commit):
             self._change = Change.up_to(self._target.commit, self._target.history, attempted)
         self._change.comparison, self._change.asked = comparison, previous_change.asked
@@ -212,7 +212,7 @@ class Watch:
         known_sources = [
             candidate
             for candidate in sources
-            if candidate.commits and target.history.resolved(candidate.commits[0])
+            if candidate.commits and target.history.resolve_commit(candidate.commits[0])
         ]
         return {
             source.name: f"it is at {source.revision}, and has not fetched {delivery.short(target.commit)} yet"

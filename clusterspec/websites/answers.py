@@ -206,7 +206,7 @@ def _explain_error(survey: Survey, failure: FailedRequest, answer: Answer) -> It
         message = f"its ready pods do not respond to HTTP on its targetPort {pod.endpoint.port}"
         yield with_way(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
     elif suspects := list(_evaluate_suspects(snapshot, failure, pod_answers=direct is not None)):
-        yield from (with_way(cause.quoting(*evidence), failure) for cause in suspects)
+        yield from (with_way(cause.with_evidence(*evidence), failure) for cause in suspects)
     else:
         pod_note = f", although its pod answers {described(direct)}" if direct else ""
         cause = Finding.of(rule, path.route, f"{failure.url} returns {failure.seen}{pod_note}", *evidence)

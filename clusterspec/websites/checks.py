@@ -56,7 +56,7 @@ def outcome(survey: Survey, scenario: str) -> Outcome:
     """Evaluate one of `PROMISES`. Raises CannotObserve if a vantage point is lost."""
     # Fill the cached properties first, because the hosts are checked in threads that share them.
     _ = survey.names if PROMISES[scenario].judge is names.judge else survey.visits
-    results = survey.of_each(PROMISES[scenario].judge)
+    results = survey.check_each_host(PROMISES[scenario].judge)
     results += (Undecided(name, "wildcard hosts are not requested") for name in survey.wildcards)
     unread = [kind for kind in ROUTE_KINDS if kind in survey.snapshot.unread]
     results += (

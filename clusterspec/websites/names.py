@@ -44,7 +44,7 @@ def _explain_missing_record(
     findings = [*answers.ingress_class_findings(snapshot, host.name), *(() if host.listeners else unaccepted)]
     for finding in findings:
         cause = objects.explained(snapshot, finding)
-        yield replace(cause, affects=(host.name,)).quoting(observed)
+        yield replace(cause, affects=(host.name,)).with_evidence(observed)
     if not findings:
         cause = Finding.of(
             NAME_NOT_RESOLVED, Ref("Name", "", host.name), observed, f"{host.routes[0]} publishes it"

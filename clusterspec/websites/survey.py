@@ -40,7 +40,7 @@ class Survey:
         self._pages: dict[tuple[Endpoint, str], Answer] = {}
         self._pods: dict[tuple[str, Path], Pod | None] = {}
 
-    def of_each(self, judge: Callable[[Survey, PublishedHost], Iterable[Result]]) -> list[Result]:
+    def check_each_host(self, judge: Callable[[Survey, PublishedHost], Iterable[Result]]) -> list[Result]:
         """Run a check on all hosts concurrently and return the results."""
         results_by_host = at_once(
             lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_HOSTS_AT_ONCE

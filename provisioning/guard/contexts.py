@@ -122,7 +122,7 @@ def read_contexts(files: Sequence[Path]) -> list[Kubeconfig]:
         merged = Contexts([file for file in files if file.is_file()])
         for name in merged.contexts:
             with contextlib.suppress(Unusable):
-                contexts.append(merged.chosen(name))
+                contexts.append(merged.select_context(name))
     return contexts
 
 

@@ -67,9 +67,9 @@ class KeycloakApi:
         optional: a 404 is None and no error.
         """
         realm = quote(self.realm_name, safe="")
-        return self.ask(method, f"/admin/realms/{realm}{path}", body, optional=optional, **query)
+        return self.call_path(method, f"/admin/realms/{realm}{path}", body, optional=optional, **query)
 
-    def ask(
+    def call_path(
         self, method: str, path: str, body: object = None, *, optional: bool = False, **query: str
     ) -> Any:
         """Send a request like `call`, but to a path from the server root."""

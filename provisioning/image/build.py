@@ -88,7 +88,9 @@ def _add_layer(
     layout_path, root, image = folder / _LAYOUT, folder / "root", f"{folder / _LAYOUT}:{TAG}"
 
     def umoci(*arguments: str) -> None:
-        processes.run(["umoci", *arguments], log=log, tick=lambda: task.says(State.BUILDING, arguments[0]))
+        processes.run(
+            ["umoci", *arguments], log=log, tick=lambda: task.report_state(State.BUILDING, arguments[0])
+        )
 
     if below is None:
         umoci("init", "--layout", str(layout_path))

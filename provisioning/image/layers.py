@@ -98,7 +98,7 @@ def debian() -> Layer:
         processes.run(
             [*command, "--format=directory", _SUITE, str(root)],
             log=log,
-            tick=lambda: task.says(State.BUILDING, "installing"),
+            tick=lambda: task.report_state(State.BUILDING, "installing"),
         )
         for copied in ("hostname", "resolv.conf"):
             (root / "etc" / copied).unlink(missing_ok=True)

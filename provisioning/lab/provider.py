@@ -253,7 +253,7 @@ class LabProvider:
                 supply,
             ):
                 supply.wait(workspace.ARTIFACTS)
-                workspace.bootstrap(self._operations(pending_artifacts, supply.lacking))
+                workspace.bootstrap(self._operations(pending_artifacts, supply.poll_pending))
         except Exception as error:
             if supply and error is supply.failure:
                 sweep.sweep(self.name)
@@ -262,17 +262,17 @@ class LabProvider:
     def begin_rebuild(self, say: rehearsal.Say = rehearsal.unsaid) -> None:
         """Destroy the running lab as an owner's cluster is destroyed: by saved plans of its layers."""
         self.attach()
-        with self.rehearsed() as rebuild:
+        with self.open_rehearsal() as rebuild:
             rebuild.destroy(say)
 
     def end_rebuild(self) -> Target:
         """Recreate the lab after `begin_rebuild`, with the same command that rebuilds a real cluster."""
-        with self.rehearsed() as rebuild:
+        with self.open_rehearsal() as rebuild:
             rebuild.build()
         return self.attach()
 
     @contextlib.contextmanager
-    def rehearsed(self) -> Generator[rehearsal.Rehearsal]:
+    def open_rehearsal(self) -> Generator[rehearsal.Rehearsal]:
         """Lock the lab and yield a `Rehearsal` that runs the rebuild command against it."""
         self._check_layers()
         with self._lock_lab(), workspace.shell(self._operations()) as shell:
@@ -283,7 +283,7 @@ class LabProvider:
         self._check_layers()
         is_bootstrap = any(Path(word).name == "bootstrap.sh" for word in argv)
         if not is_bootstrap and self.name not in sweep.labs():
-            raise self.absent()
+            raise self.not_running_error()
         self.check()
         with self._lock_lab():
             return workspace.run(self._operations(), argv)
@@ -353,10 +353,10 @@ class LabProvider:
 
         """
         if not self.generation():
-            raise self.absent()
+            raise self.not_running_error()
         self._check_variants()
         if not network.namespaces(self.name):  # its files outlast a boot of this machine
-            raise self.absent()
+            raise self.not_running_error()
         deadlines.set_compensation(enabled=True)
         lab = self._lab()
         return Target(
@@ -371,7 +371,7 @@ class LabProvider:
             processes=LabProcesses(lab) if "processes" in self.capabilities else None,
         )
 
-    def absent(self) -> Problem:
+    def not_running_error(self) -> Problem:
         """Return the error for a command that needs the lab."""
         options = "".join(f" --variant={name}" for name in self.variants)
         return Problem(f"the lab {self.name} is not running", f"build it: `clusterspec lab up{options}`")
@@ -389,7 +389,7 @@ class LabProvider:
     def lab(self) -> Lab:
         """Return the context of the lab's units, for the command line and for faults. Problem if there is no lab."""
         if not self.is_begun():
-            raise self.absent()
+            raise self.not_running_error()
         return self._lab()
 
     def _lab(self, *, verified: bool = False) -> Lab:

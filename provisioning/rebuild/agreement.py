@@ -83,7 +83,7 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
         Problem: a plan is refused, or no plan deletes one of the inventory's machines.
 
     """
-    journal, kept = Journal.new(site.name), site.intact()
+    journal, kept = Journal.new(site.name), site.verify_persistent_layers()
     layers, plans = _plan_layers(site, journal)
     if site.rebuild.machines and (spared := gate.missing_machines(plans, site.rebuild.machines)):
         raise Problem(
@@ -92,11 +92,11 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
         )
     if not any(layer["deletes"] for layer in layers.values()):
         raise Problem("no ephemeral layer has resources", "run your procedure: there is nothing to destroy")
-    site.intact(kept)
+    site.verify_persistent_layers(kept)
     content = {
         "cluster": site.name,
         "identity": identity,
-        "commit": site.checkout.published(),
+        "commit": site.checkout.require_pushed_commit(),
         "kept": kept,
         "layers": layers,
         "untested": sentinels.missing(site.rebuild),
@@ -121,10 +121,10 @@ def still_true(site: Site, agreed: Agreement) -> None:
     """Raise Refusal if more would be lost than was agreed to, or something else would be built."""
     changed = [
         f"the state of {layer.name} has changed"
-        for layer in site.doomed
+        for layer in site.ephemeral_layers
         if layer.state().digest != agreed.content["layers"][layer.name]["state"]
     ]
-    if site.checkout.published() != agreed.content["commit"]:
+    if site.checkout.require_pushed_commit() != agreed.content["commit"]:
         changed.append("the repository has changed")
     assessment = recoverability.assess(site.inventory)
     for key, template in {
@@ -145,7 +145,7 @@ def _plan_layers(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Map
     """Return each layer's agreement entry and its plan. Planning without a refresh has no side effects."""
     layers: dict[str, Any] = {}
     plans: list[Mapping[str, Any]] = []
-    for layer in site.doomed:
+    for layer in site.ephemeral_layers:
         state, file = layer.state(), plan_file(journal, layer)
         with site.guard_tool(journal if journal.applied else None) as tool:
             tool.plan_destroy(layer, file)
@@ -197,7 +197,7 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
                 break
             if site.inventory.cluster.identity not in {content["identity"], built}:
                 break
-            if set(content["layers"]) != {layer.name for layer in site.doomed}:
+            if set(content["layers"]) != {layer.name for layer in site.ephemeral_layers}:
                 break
             if site.by_commands and content["commands"] != commands.fingerprint(site, content["salt"]):
                 raise Refusal(

@@ -26,7 +26,7 @@ class Checkout:
     root: Path
     environment: Mapping[str, str]
 
-    def published(self) -> str:
+    def require_pushed_commit(self) -> str:
         """Return the commit. Raises Problem unless nothing is uncommitted and the upstream branch is at this commit."""
         if self._git("status", "--porcelain"):
             raise Problem(

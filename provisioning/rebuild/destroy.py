@@ -62,7 +62,7 @@ class Destroy:
             stopped(self.journal, ended, layer.name, [stream])
             if ended.code == 0 and layer.state().empty:
                 return f"{len(deletes)} deleted"
-            self.site.resting()
+            self.site.require_idle()
             self._forget(layer, failed, stream, log)
         raise Problem(f"{layer.name} could not be destroyed", f"read the streams in {self.journal.folder}")
 
@@ -77,7 +77,7 @@ class Destroy:
 
     def _rehearse(self, first: Layer) -> None:
         """Plan later layers that need a refresh now, so that a failure leaves the cluster intact."""
-        for layer in self.site.doomed:
+        for layer in self.site.ephemeral_layers:
             if layer != first and layer.refreshes:
                 with sealed(self._plan(layer)) as plan:
                     self._validate_plan(layer, plan)

@@ -95,7 +95,7 @@ class Journal:
 
     def write(self, what: str, **more: Any) -> None:
         """Append an entry; it is on disk when this returns."""
-        version = {} if self.entries else FORMAT.versioned({})
+        version = {} if self.entries else FORMAT.add_version({})
         entry = {**version, "what": what, "at": datetime.now(UTC).isoformat(), **more}
         path = self.folder / "journal.jsonl"
         is_truncated = path.exists() and not path.read_bytes().endswith(b"\n")

@@ -147,7 +147,7 @@ def list_backup_rows(snapshot: Snapshot, inventory: Inventory) -> list[table.Row
     """Return the rows of `clusterspec backups`, with the saved results of restore tests."""
     saved = restores.every(paths.runs(Path.cwd()))
     drills = tuple(drilled for drilled in saved if drilled.cluster == inventory.cluster.identity)
-    return table.rows(snapshot.expecting(replace(snapshot.expectations, drills=drills)))
+    return table.rows(snapshot.with_expectations(replace(snapshot.expectations, drills=drills)))
 
 
 def name_row(row: table.Row) -> str:

@@ -54,13 +54,13 @@ def _get_confirmed_plan(journal: Journal) -> str | None:
 def _describe_state(site: Site, journal: Journal) -> str:
     if site.by_commands:
         return f"{_stage_of_commands(journal)}; {live.state(site.inventory)}"
-    sizes = ", ".join(f"{layer.name} has {layer.state().size}" for layer in reversed(site.doomed))
+    sizes = ", ".join(f"{layer.name} has {layer.state().size}" for layer in reversed(site.ephemeral_layers))
     if not journal.applied:
         stage = "nothing was destroyed"
     elif journal.begun("procedure"):
         stage = "the new cluster is running" if journal.done("converge") else "the old cluster is destroyed"
     else:
-        is_destroyed = all(layer.state().empty for layer in site.doomed)
+        is_destroyed = all(layer.state().empty for layer in site.ephemeral_layers)
         stage = f"the cluster is {'destroyed' if is_destroyed else 'partly destroyed'}"
     return f"{stage}; resources: {sizes}; {live.state(site.inventory)}"
 

@@ -133,5 +133,5 @@ def _build_attempt(
     if site.by_commands:
         return Attempt(log, code, (), (), reported, opaque=True)
     apply_streams = [stream for file in files or [log] for stream in streams.applies(file)]
-    unbuilt = [layer.name for layer in reversed(site.doomed) if layer.state().empty]
+    unbuilt = [layer.name for layer in reversed(site.ephemeral_layers) if layer.state().empty]
     return Attempt(log, code, apply_streams, unbuilt, reported)

@@ -63,7 +63,7 @@ class RebuildProvider(ExistingProvider):
         """Destroy the ephemeral layers by the plans that the user agreed to."""
         with start.rebuild(self._described, self._consent, self._options.listener) as rebuild_run:
             rebuild_run.build = self._options.build
-            rebuild_run.go(rebuild_run.destruction)
+            rebuild_run.run_phases(rebuild_run.destruction)
 
     def build(self) -> Target:
         """Build the destroyed cluster by the user's procedure, or run that on the running one; return the target."""
@@ -81,7 +81,9 @@ class RebuildProvider(ExistingProvider):
             self._built_units = [Built(name, phases[:number]) for number, name in enumerate(phases)]
             try:
                 # A destroy that failed is not completed here: the user has to see why.
-                rebuild_run.go(rebuild_run.construction, after=rebuild_run.destruction if interrupted else ())
+                rebuild_run.run_phases(
+                    rebuild_run.construction, after=rebuild_run.destruction if interrupted else ()
+                )
             finally:
                 self._built_units += [Built(address) for address in sorted(rebuild_run.planned)]
         return self.attach()

@@ -71,7 +71,7 @@ class Run:
         """The phases that destroy everything except the persistent layers."""
         layers = [
             Phase(f"destroy {layer.name}", layer.name, partial(self._destroy, layer), self._empty(layer))
-            for layer in self.site.doomed
+            for layer in self.site.ephemeral_layers
         ]
         if self.site.by_commands:
             layers = [Phase(teardown.PHASE, LAYER, self._tear_down)]
@@ -89,10 +89,10 @@ class Run:
             Phase("converge", LAYER, self._converge),
             Phase("services", LAYER, self._wait_for_services),
             *(() if self.site.by_commands else (Phase("again", LAYER, self._check_idempotence),)),
-            Phase("judge", LAYER, self._judge),
+            Phase("judge", LAYER, self._verify_sentinels),
         )
 
-    def go(self, phases: Sequence[Phase], *, after: Sequence[Phase] = ()) -> None:
+    def run_phases(self, phases: Sequence[Phase], *, after: Sequence[Phase] = ()) -> None:
         """Run the unfinished phases. after: phases that must already be complete.
 
         Raises:
@@ -145,14 +145,14 @@ class Run:
         return bool(attempt and attempt.built and not self.journal.last("stopped"))
 
     def _run_phase(self, phase: Phase) -> None:
-        self.site.resting()
-        self.site.intact(self.agreement.content["kept"])
+        self.site.require_idle()
+        self.site.verify_persistent_layers(self.agreement.content["kept"])
         started, begun = time.time(), time.monotonic()
         self.journal.write("begins", phase=phase.name)
         outcome, detail = Outcome.FAILED, "interrupted"
         try:
             detail = "already complete" if phase.over() else phase.work()
-            self.site.intact(self.agreement.content["kept"])
+            self.site.verify_persistent_layers(self.agreement.content["kept"])
             outcome = Outcome.READY
         except (Problem, CannotObserve) as problem:
             detail = str(problem)
@@ -270,7 +270,7 @@ class Run:
         """Check that a second plan of the rebuilt layers has no changes."""
         unexpected_changes: list[str] = []
         changes = False
-        for layer in reversed(self.site.doomed):
+        for layer in reversed(self.site.ephemeral_layers):
             with self.site.guard_tool(self.journal) as tool:
                 changed = tool.changes(layer, self.journal.folder / f"{layer.name}-again.tfplan")
             changes |= bool(changed)
@@ -286,7 +286,7 @@ class Run:
             )
         return "only volatile resources would change" if changes else "no layer would change"
 
-    def _judge(self) -> str:
+    def _verify_sentinels(self) -> str:
         planted = self.journal.last("sentinels") or {"planted": {}}
         if lost := sentinels.lost(
             self.site.rebuild, planted["planted"], self.site.guard(self.journal).protect
@@ -308,7 +308,7 @@ def residue(site: Site, journal: Journal | None = None) -> tuple[str, ...]:
     return (
         *(teardown.answering(site) if site.by_commands else ()),
         *(f"the kubelet of {node} still answers" for node in _list_reachable_nodes(site)),
-        *(f"{layer.name} has resources" for layer in site.doomed if not layer.state().empty),
+        *(f"{layer.name} has resources" for layer in site.ephemeral_layers if not layer.state().empty),
         *sentinels.residue(site.rebuild, site.guard(journal or unfinished(site.name)).protect),
     )
 

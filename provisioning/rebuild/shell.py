@@ -57,7 +57,7 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
     except OSError as error:
         reason = f"cannot start: {error.strerror}"
     # Omit the output, which may contain secrets.
-    command_text = rebuild.spoken(rebuild.environment)
+    command_text = rebuild.format_command(rebuild.environment)
     raise Problem(
         f"`{command_text}` {reason}",
         f"run `{command_text} true` in {rebuild.root}, or correct rebuild.environment",
@@ -68,7 +68,9 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
     """Raise Problem if the procedure cannot start, or the user's check fails. Its output replaces the log."""
     for key, command in {"procedure": rebuild.procedure, "destroy": rebuild.destroy}.items():
         if command and (reason := _find_start_problem(command[0], rebuild.root, environment)):
-            reason = reason.replace(command[0], rebuild.spoken(command[:1])) if rebuild.destroy else reason
+            reason = (
+                reason.replace(command[0], rebuild.format_command(command[:1])) if rebuild.destroy else reason
+            )
             raise Problem(
                 f"the {key} cannot start: {reason}", f"correct rebuild.{key} or rebuild.environment"
             )
@@ -81,7 +83,7 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
     if ended.code or ended.stopped:
         outcome = f"was interrupted: {ended.stopped}" if ended.stopped else f"exited with status {ended.code}"
         raise Problem(
-            f"the check `{rebuild.spoken(rebuild.check)}` {outcome}",
+            f"the check `{rebuild.format_command(rebuild.check)}` {outcome}",
             (
                 f"read {log}; "
                 f"{_warn_unloaded_environment(rebuild, environment) or 'the procedure would fail in the same way'}"
@@ -113,17 +115,17 @@ def _find_start_problem(name: str, root: Path, environment: Mapping[str, str]) -
 def remarks(rebuild: Rebuild, environment: Mapping[str, str]) -> list[str]:
     """Return notes about the procedure for the plan, after `check` has passed."""
     where = (
-        f"by `{rebuild.spoken(rebuild.environment)}`"
+        f"by `{rebuild.format_command(rebuild.environment)}`"
         if rebuild.environment
         else "in this command's environment"
     )
     checked = (
-        f"`{rebuild.spoken(rebuild.check)}` has passed there"
+        f"`{rebuild.format_command(rebuild.check)}` has passed there"
         if rebuild.check
         else "NOT CHECKED: whether it finds its programs and passes its own checks; set rebuild.check"
     )
     notes = (
-        f"`{rebuild.spoken(rebuild.procedure)}` runs once, {where}",
+        f"`{rebuild.format_command(rebuild.procedure)}` runs once, {where}",
         checked,
         _warn_unloaded_environment(rebuild, environment),
     )

@@ -57,7 +57,7 @@ class Site:
         return self.inventory.cluster.name
 
     @property
-    def doomed(self) -> tuple[Layer, ...]:
+    def ephemeral_layers(self) -> tuple[Layer, ...]:
         """The ephemeral layers, in the order in which they are destroyed."""
         return tuple(layer for layer in reversed(self.layers) if layer.spec.lifecycle == "ephemeral")
 
@@ -85,10 +85,10 @@ class Site:
         """Return the rules for this layer's destroy plan."""
         return Rules(layer.spec, self.rebuild.protected, states.held(self.layers), self.rebuild.machines)
 
-    def resting(self) -> None:
+    def require_idle(self) -> None:
         """Raise Problem if a tool still works on a layer, or could not save its state."""
-        for layer in self.doomed:
-            if layer.busy():
+        for layer in self.ephemeral_layers:
+            if layer.is_locked():
                 raise Problem(
                     f"a process holds the lock of the state of {layer.name}",
                     "wait until it has finished; do not kill it, and do not unlock the state by force",
@@ -99,7 +99,9 @@ class Site:
                     f"run `{self.tool.program.name} state push {_ERRORED}` in {layer.folder}, and remove the file",
                 )
 
-    def intact(self, before: dict[str, dict[str, object]] | None = None) -> dict[str, dict[str, object]]:
+    def verify_persistent_layers(
+        self, before: dict[str, dict[str, object]] | None = None
+    ) -> dict[str, dict[str, object]]:
         """Return the fingerprints of the persistent layers.
 
         Raises:
@@ -140,7 +142,12 @@ def _find_blockers(site: Site) -> Iterator[Problem]:
     log = journal.private_home(site.name) / "check.log"
     can_begin = partial(_run_check, site, log)
     # The checkout last: the user's check may be a formatter, which changes files.
-    checks: tuple[Callable[[], object], ...] = (site.resting, site.intact, can_begin, site.checkout.published)
+    checks: tuple[Callable[[], object], ...] = (
+        site.require_idle,
+        site.verify_persistent_layers,
+        can_begin,
+        site.checkout.require_pushed_commit,
+    )
     for check in checks:
         try:
             check()

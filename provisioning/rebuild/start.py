@@ -129,7 +129,7 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run
         live.same_or_gone(rebuild_site.inventory)
     digest = consent.plan
     if digest is None and not interrupted.working and not interrupted.begun("residue"):
-        rebuild_site.resting()
+        rebuild_site.require_idle()
         proposed = agreement.renew(rebuild_site, interrupted)
         if not agrees(proposed):
             raise Refusal(

@@ -95,7 +95,7 @@ class Layer:
         """Whether its destroy needs a refresh: any plan since the last apply may have replaced a token in its state."""
         return self.state().reads if self.spec.refresh is None else self.spec.refresh
 
-    def busy(self) -> bool:
+    def is_locked(self) -> bool:
         """Whether a process holds the state lock. The lock info file is ignored because it may be stale."""
         try:
             with self.state_file.open("r+b") as file:

@@ -53,12 +53,12 @@ def now(site: Site, identity: str, salt: str = "") -> Terms:
         **_describe_commands(site, salt),
         "cluster": site.name,
         "identity": identity,
-        "commit": site.checkout.published(),
+        "commit": site.checkout.require_pushed_commit(),
         "kept": {},
         "layers": {},
         "destroys": True,
         "destroy": [
-            f"`{rebuild.spoken(rebuild.destroy or ())}` runs once in {site.checkout.root}, for the cluster {identity}",
+            f"`{rebuild.format_command(rebuild.destroy or ())}` runs once in {site.checkout.root}, for the cluster {identity}",
             "NOT CHECKED: what it deletes; it has no plan to read",
         ],
         "needs": [

@@ -205,8 +205,10 @@ def upgrades_have_commits(flux: Flux, record: Recorder, days: int) -> None:
     releases = existing("HelmRelease", record("the HelmReleases", probe.helm_releases(flux.api)))
     with blaming(
         UPGRADED_WITHOUT_COMMIT,
-        subjects.first("HelmRelease", (release for release in releases if release.restless(commit, since))),
+        subjects.first(
+            "HelmRelease", (release for release in releases if release.has_upgrade_loop(commit, since))
+        ),
     ):
         assert (
-            upgraded := [str(release) for release in releases if release.restless(commit, since)]
+            upgraded := [str(release) for release in releases if release.has_upgrade_loop(commit, since)]
         ) == [], f"HelmReleases were upgraded without a commit: {format_value(upgraded)}"

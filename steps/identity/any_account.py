@@ -72,7 +72,9 @@ def account_signs_in(
     logins = follow_logins()
     reason = f"no published host redirects to {account.provider}; add a URL that does to sign_in.websites"
     return list(
-        _sign_in_everywhere(account, _select_websites(logins) or logins.none(reason), windows, record)
+        _sign_in_everywhere(
+            account, _select_websites(logins) or logins.end_without_logins(reason), windows, record
+        )
     )
 
 

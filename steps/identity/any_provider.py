@@ -85,7 +85,7 @@ def _record_logins(followed: Followed, record: Recorder) -> Followed:
         elsewhere = (
             f"logins lead only to {', '.join(others)}; set sign_in.issuer to a provider that may be tested"
         )
-        followed.logins.none(elsewhere if others else NO_LOGIN)
+        followed.logins.end_without_logins(elsewhere if others else NO_LOGIN)
     for website, reply in followed.replies:
         record(f"the answer to the login of {website.entrance.host}", str(reply), website.stranger.vantage)
     return followed
@@ -138,7 +138,7 @@ def _check_entrance(website: Website, provider: str) -> Iterator[Finding]:
 @when("the discovery document and the keys of every provider are requested", target_fixture="providers")
 def providers_are_described(follow_logins: FollowLogins, record: Recorder) -> Sequence[Provider]:
     logins = follow_logins()
-    providers = _discover_providers(logins) or logins.none(
+    providers = _discover_providers(logins) or logins.end_without_logins(
         "no discovery document was found; name its issuer in sign_in.issuer"
     )
     return [
@@ -217,7 +217,7 @@ def _require_conclusive(redirects: Redirects, logins: Logins, record: Recorder) 
         str(result) for _, result in redirects if isinstance(result, ForeignRedirect) and result.undecided
     ]
     if len(undecided) == len(redirects):
-        logins.none(
+        logins.end_without_logins(
             next(iter(undecided), "no login leads to an authorization request at a provider of the cluster")
         )
     return redirects
@@ -241,7 +241,7 @@ def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Fo
     logins = follow_logins()
     protected = [website for website in logins.websites if forgeries.is_closed(website.entrance)]
     return _send_forgeries(
-        protected or logins.none("no published host asks for a login"), logins.inventory, record
+        protected or logins.end_without_logins("no published host asks for a login"), logins.inventory, record
     )
 
 

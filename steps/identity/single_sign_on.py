@@ -48,7 +48,7 @@ class Session:
     visitor: Visitor
     outcome: Outcome
 
-    def is_of(self, *, administrator: bool) -> bool:
+    def has_role(self, *, administrator: bool) -> bool:
         """Whether the application shows the user, with or without admin rights."""
         name, outcome = self.member.party.name_of(self.member.person), self.outcome
         return isinstance(outcome, Landed) and (outcome.username, outcome.administrator) == (
@@ -137,7 +137,7 @@ def new_user(relying_party: GetParty, people: People, name: str) -> Member:
 def was_administrator(browse: Browse, member: Member) -> None:
     session = browse.sign_in(member)
     with blaming(ROLE_DIFFERS, member.party.ref):
-        assert session.is_of(administrator=True), (
+        assert session.has_role(administrator=True), (
             f"the user is not signed in as an administrator: {session.outcome}"
         )
 
@@ -146,7 +146,7 @@ def was_administrator(browse: Browse, member: Member) -> None:
 def was_no_administrator(browse: Browse, member: Member) -> Session:
     session = browse.sign_in(member)
     with blaming(ROLE_DIFFERS, member.party.ref):
-        assert session.is_of(administrator=False), (
+        assert session.has_role(administrator=False), (
             f"the user is not signed in as a regular user: {session.outcome}"
         )
     return session
@@ -179,7 +179,7 @@ def signs_out(browse: Browse, session: Session) -> SignedOut | Stuck | NetworkFa
 @then(parsers.parse("the user is an administrator of {name:w}"))
 def is_administrator(session: Session) -> None:
     with blaming(ROLE_DIFFERS, session.member.party.ref):
-        assert session.is_of(administrator=True), (
+        assert session.has_role(administrator=True), (
             f"the user is not signed in as an administrator: {session.outcome}"
         )
 
@@ -187,7 +187,7 @@ def is_administrator(session: Session) -> None:
 @then(parsers.parse("the user is not an administrator of {name:w}"))
 def is_no_administrator(session: Session) -> None:
     with blaming(ROLE_DIFFERS, session.member.party.ref):
-        assert session.is_of(administrator=False), (
+        assert session.has_role(administrator=False), (
             f"the user is not signed in as a regular user: {session.outcome}"
         )
 

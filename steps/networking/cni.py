@@ -216,7 +216,7 @@ def public_names_are_resolved(
 @then("each pod resolves that host by its search list, and no wildcard answers for it")
 def pods_resolve(eventually: Wait, outside_clients: Clients, acme: Acme) -> None:
     eventually(
-        lambda: outside_clients.resolving(acme.chosen.host),
+        lambda: outside_clients.check_resolution(acme.chosen.host),
         nothing_found,
         expected=f"every pod gets the address of {acme.chosen.host}",
         timeouts="service_answers",

@@ -150,7 +150,7 @@ def websites_have_certificates(
 
 @then("every website has an Ingress with TLS")
 def websites_are_published(websites: Websites) -> None:
-    unpublished = websites.unpublished()
+    unpublished = websites.find_unpublished()
     with blaming(INGRESS_WITHOUT_TLS, subjects.first_named("Host", unpublished)):
         assert unpublished == {}, f"websites have no Ingress with TLS: {format_value(unpublished)}"
 

@@ -40,7 +40,7 @@ class Guarded:
     server: Pod
     callers: Mapping[str, Vantage]
 
-    def unexpected(self, answered: Collection[str]) -> Iterator[Finding]:
+    def find_violations(self, answered: Collection[str]) -> Iterator[Finding]:
         """Call the server from every pod, and yield a finding for each call that is wrongly allowed or blocked."""
         node, pod = Ref("Node", "", self.server.node), f"{self.server.namespace}/{self.server.name}"
         for name, outcome in at_once(self._call, self.callers).items():
@@ -73,7 +73,7 @@ def server_answers_everybody(
 ) -> Guarded:
     guarded = _start_pods(start_greeters, inventory, in_pod)
     eventually(
-        lambda: tuple(guarded.unexpected(guarded.callers)),
+        lambda: tuple(guarded.find_violations(guarded.callers)),
         nothing_found,
         expected="the server answers both",
         timeouts="service_answers",
@@ -101,7 +101,7 @@ def server_answers(eventually: Wait, inventory: Planned, guarded: Guarded, whom:
     base_timeouts = inventory.timeouts["service_answers"]
     with blaming(POLICY_UNSTEADY, Ref("Node", "", guarded.server.node)):
         eventually(
-            lambda: tuple(guarded.unexpected(ANSWERED[whom])),
+            lambda: tuple(guarded.find_violations(ANSWERED[whom])),
             nothing_found,
             expected=f"the server answers {whom}",
             timeouts=replace(base_timeouts, within=base_timeouts.within + HELD, hold=HELD),

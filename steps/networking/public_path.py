@@ -79,7 +79,7 @@ class Publication:
     began: float = field(default_factory=SYSTEM.now)
     passed: dict[str, float] = field(default_factory=dict[str, float])
 
-    def passes(self, hop: str) -> None:
+    def complete_stage(self, hop: str) -> None:
         self.passed[hop] = round(SYSTEM.now() - self.began, 1)
 
     def __str__(self) -> str:
@@ -120,7 +120,7 @@ def primary_resolves(
             timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
             vantage=workstation.name,
         )
-    publication.passes(HOPS[0])
+    publication.complete_stage(HOPS[0])
 
 
 @then("within the zone's refresh interval the VPS resolves it too")
@@ -139,7 +139,7 @@ def vps_resolves(
             timeouts=within_refresh,
             vantage=internet.name,
         )
-    publication.passes(HOPS[1])
+    publication.complete_stage(HOPS[1])
 
 
 @then("cert-manager issues its certificate")
@@ -159,7 +159,7 @@ def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) 
             expected=f"the certificate of {publication.website.host} is issued",
             timeouts="certificate_issued",
         )
-    publication.passes(HOPS[2])
+    publication.complete_stage(HOPS[2])
 
 
 @then("it answers the public internet with a trusted certificate")
@@ -172,7 +172,7 @@ def website_is_public(eventually: Wait, internet: Vantage, publication: Publicat
             timeouts="website_answers",
             vantage=internet.name,
         )
-    publication.passes(HOPS[3])
+    publication.complete_stage(HOPS[3])
 
 
 @then("the report has the seconds of each hop")
@@ -324,7 +324,7 @@ def _find_unserved(
     responses: Mapping[str, Response | NetworkFailure], own_answers: OwnAnswers, internet: Vantage, acme: Acme
 ) -> Iterable[tuple[str, str]]:
     for host, answer in responses.items():
-        if not own_answers.own(host, answer):
+        if not own_answers.is_own_response(host, answer):
             yield host, str(answer)
         elif isinstance(answer, Response) and answer.status in REDIRECTS:
             final_page = pages.follow(internet, f"https://{host}{own_answers.paths[host]}", acme.chosen.roots)

@@ -42,7 +42,7 @@ def pods_download(eventually: Wait, greeters: Greeters, senders: dict[str, Vanta
 def pods_connect(eventually: Wait, outside_clients: Clients, acme: Acme) -> None:
     server = urlsplit(acme.chosen.directory)
     eventually(
-        lambda: outside_clients.connecting(server.hostname or "", server.port or HTTPS_PORT),
+        lambda: outside_clients.check_connections(server.hostname or "", server.port or HTTPS_PORT),
         nothing_found,
         expected=f"every pod connects to {server.netloc}",
         timeouts="service_answers",

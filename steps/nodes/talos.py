@@ -53,7 +53,7 @@ class Machines:
     talosconfig: Path | None
     record: Recorder
 
-    def judged(
+    def check_nodes(
         self,
         what: str,
         probe: Callable[[Vantage, str, Path | None], T],
@@ -102,7 +102,7 @@ def _get_node_ref(node: Node) -> Ref:
 
 @then("every node tells talosctl its version")
 def every_node_answers(machines: Machines) -> None:
-    no_findings(machines.judged("the versions of Talos", talos_api.version, _check_reachable))
+    no_findings(machines.check_nodes("the versions of Talos", talos_api.version, _check_reachable))
 
 
 def _check_reachable(node: Node, version: str | Unanswered) -> Iterator[Finding]:
@@ -131,7 +131,7 @@ def own_checks_pass(
 
 @then('every node is in Talos\' stage "running"')
 def every_node_has_booted(machines: Machines) -> None:
-    no_findings(machines.judged("the stages of Talos", talos_api.machine, _check_stage))
+    no_findings(machines.check_nodes("the stages of Talos", talos_api.machine, _check_stage))
 
 
 def _check_stage(node: Node, machine: Machine) -> Iterator[Finding]:
@@ -149,7 +149,7 @@ def _check_stage(node: Node, machine: Machine) -> Iterator[Finding]:
 
 @then("no node waits for its time, its network, a service, a static pod or its Node")
 def conditions_are_met(machines: Machines) -> None:
-    no_findings(machines.judged("the conditions of Talos", talos_api.machine, _check_conditions))
+    no_findings(machines.check_nodes("the conditions of Talos", talos_api.machine, _check_conditions))
 
 
 def _check_conditions(node: Node, machine: Machine) -> Iterator[Finding]:
@@ -161,7 +161,7 @@ def _check_conditions(node: Node, machine: Machine) -> Iterator[Finding]:
 
 @then("Talos lists no diagnostic on any node")
 def no_diagnostics(machines: Machines) -> None:
-    no_findings(machines.judged("the diagnostics of Talos", talos_api.diagnostics, _report_diagnostics))
+    no_findings(machines.check_nodes("the diagnostics of Talos", talos_api.diagnostics, _report_diagnostics))
 
 
 def _report_diagnostics(node: Node, diagnostics: tuple[Diagnostic, ...]) -> Iterator[Finding]:
@@ -179,7 +179,7 @@ def planned_version(machines: Machines, planned_image: Talos) -> None:
                 OTHER_VERSION, _get_node_ref(node), f"it runs Talos {version}, not {planned_image.version}"
             )
 
-    no_findings(machines.judged("the versions of Talos", _read_version, check_version))
+    no_findings(machines.check_nodes("the versions of Talos", _read_version, check_version))
 
 
 def _read_version(
@@ -194,7 +194,7 @@ def _read_version(
 @then("every node has exactly the system extensions that are planned for its role")
 def planned_extensions(machines: Machines, planned_image: Talos) -> None:
     no_findings(
-        machines.judged(
+        machines.check_nodes(
             "the extensions of Talos",
             talos_api.extensions,
             lambda node, installed: _compare_extensions(node, installed, planned_image.extensions_of(node)),
@@ -214,7 +214,7 @@ def _compare_extensions(node: Node, installed: frozenset[str], planned: frozense
 @then("every node asks a client without a certificate for one, but answers the operator at the same address")
 def strangers_are_refused(machines: Machines) -> None:
     no_findings(
-        machines.judged(
+        machines.check_nodes(
             "the answers to a client without a certificate", _probe_anonymous_access, _check_anonymous_access
         )
     )

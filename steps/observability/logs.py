@@ -94,7 +94,7 @@ def one_pod_prints_long_lines(printers: Printers, inventory: Planned) -> Printed
 )
 def lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed: Printed, count: int) -> None:
     settles(
-        lambda: pipeline().numbered(printed, count, time.time()),
+        lambda: pipeline().check_numbered_lines(printed, count, time.time()),
         f"none of {count} lines is lost or duplicated",
         timeouts="line_found",
     )
@@ -102,12 +102,19 @@ def lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed:
 
 @then("both are found in time and whole")
 def long_lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed: Printed) -> None:
-    settles(lambda: pipeline().long(printed, time.time()), "no line is truncated", timeouts="line_found")
+    settles(
+        lambda: pipeline().check_long_lines(printed, time.time()),
+        "no line is truncated",
+        timeouts="line_found",
+    )
 
 
 @then("the store has lines of every namespace in which a pod has printed in the last hour")
 def namespaces_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api) -> None:
-    settles(lambda: pipeline().absent(shipping.running(api), time.time()), "no namespace is missing")
+    settles(
+        lambda: pipeline().find_missing_namespaces(shipping.running(api), time.time()),
+        "no namespace is missing",
+    )
 
 
 @then("the store has the latest lines that the kubelets have of the running pods")

@@ -112,7 +112,7 @@ class Application:
     service: Ref
     path: str
 
-    def answer(self) -> Response | NetworkFailure:
+    def send_request(self) -> Response | NetworkFailure:
         """Request the application's configured path through its Service."""
         service = kubernetes.service(self.api, self.service.namespace, self.service.name)
         if service is None or not service.ports:
@@ -202,7 +202,7 @@ def _describe_acceptance(accepted: Iterable[bool]) -> str:
 def application_answers(eventually: Wait, application: Application) -> None:
     with blaming(SERVICE_NOT_ANSWERING, application.service):
         eventually(
-            application.answer,
+            application.send_request,
             lambda answer: isinstance(answer, Response) and answer.status == HTTPStatus.OK,
             expected=f"the {application.service} answers {application.path} with status 200",
             timeouts="reload",

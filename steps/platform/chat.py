@@ -76,7 +76,7 @@ def alias_resolves(chat: Chat, record: Recorder) -> None:
 
 @then("can neither read nor join it")
 def guest_is_kept_out(chat: Chat) -> None:
-    no_findings(chat.guest.openings(chat.room))
+    no_findings(chat.guest.check_access_control(chat.room))
 
 
 @when("the other user is invited, and joins by the alias", target_fixture="position")

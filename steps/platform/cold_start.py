@@ -49,7 +49,7 @@ class ColdStart:
     began: datetime = field(default_factory=lambda: datetime.now(UTC))
     logins: dict[str, int] = field(default_factory=dict[str, int])
 
-    def left(self, bound: Timeouts, hold: float = 0.0) -> Timeouts:
+    def compute_remaining(self, bound: Timeouts, hold: float = 0.0) -> Timeouts:
         """Return the part of a time limit that remains since power returned."""
         return Timeouts(within=max(bound.within - self.seconds(datetime.now(UTC)), 1), every=2.0, hold=hold)
 
@@ -115,7 +115,7 @@ def services_start(
             lambda: cold.pending(namespaces),
             lambda pending: not pending,
             expected=f"every workload of {services} has new, ready pods",
-            timeouts=cold.left(timeouts["cold_start"], HOLD),
+            timeouts=cold.compute_remaining(timeouts["cold_start"], HOLD),
         )
     record("what has not started without the internet", cold.pending())
 
@@ -144,7 +144,7 @@ def user_signs_in(
                 bool(outcomes) and all(isinstance(outcome, SignedIn) for outcome in outcomes.values())
             ),
             expected="the user has signed in to every application",
-            timeouts=cold.left(timeouts["cold_start"]),
+            timeouts=cold.compute_remaining(timeouts["cold_start"]),
             vantage="the public internet",
         )
     record("seconds from power-on until the first login", cold.logins, "the public internet")
@@ -163,7 +163,7 @@ def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeout
             cold.pending,
             lambda pending: not pending,
             expected="every workload has new, ready pods",
-            timeouts=cold.left(timeouts["cold_start"], HOLD),
+            timeouts=cold.compute_remaining(timeouts["cold_start"], HOLD),
         )
     record("seconds from power-on until each namespace was ready", cold.order())
 

@@ -73,7 +73,7 @@ def user_has_pushed(
 @then("the Git server shows the commit, and the address to which it was pushed")
 def commit_is_shown(eventually: Wait, pushed: Pushed) -> None:
     eventually(
-        lambda: tuple(pushed.hosted.unshown(pushed.commit)),
+        lambda: tuple(pushed.hosted.check_push_visible(pushed.commit)),
         nothing_found,
         expected=f"the branch main is at {pushed.commit}",
         timeouts="service_answers",
@@ -89,4 +89,4 @@ def user_edits(pushed: Pushed) -> None:
 
 @then("neither a visitor nor another user gets the repository")
 def repository_is_closed(pushed: Pushed, relying_party: GetParty, people: People, sign_in: SignIn) -> None:
-    no_findings(pushed.hosted.openings(_sign_in_new_user(relying_party(GITEA), people, sign_in)))
+    no_findings(pushed.hosted.check_access_control(_sign_in_new_user(relying_party(GITEA), people, sign_in)))

@@ -126,7 +126,9 @@ def _find_operator_rotated(objects: Objects, inventory: Planned) -> set[str]:
         {"apiVersion": "v1", "kind": "Secret", "metadata": secret["metadata"]}
         for secret in objects.all("Secret")
     )
-    secrets = Snapshot(metadata_only, datetime.now(UTC), {}).expecting(expectations_of(inventory.cluster))
+    secrets = Snapshot(metadata_only, datetime.now(UTC), {}).with_expectations(
+        expectations_of(inventory.cluster)
+    )
     return {str(ref) for ref, secret in secrets.objects.items() if is_transient(secrets, secret)}
 
 

@@ -30,7 +30,7 @@ def _open_session(party: Party, person: Person, sign_in: SignIn) -> Session:
 
 
 def _read_values(session: Session, path: str, record: Recorder) -> object:
-    answer = session.reads("read a secret as an administrator", "GET", path)
+    answer = session.request_json("read a secret as an administrator", "GET", path)
     return record("what the administrator reads", part(answer, "data", "data"), session.vantage)
 
 
@@ -60,4 +60,6 @@ def user_is_refused(relying_party: GetParty, people: People, sign_in: SignIn, se
         "Remove the secrets' paths from the policy default, and from the token_policies of the login's role."
     )
     session = _open_session(relying_party(VAULT), people.make(), sign_in)
-    no_findings(session.unrefused("every user who may sign in", "read a secret", "GET", secret_path, advice))
+    no_findings(
+        session.check_denied("every user who may sign in", "read a secret", "GET", secret_path, advice)
+    )

@@ -81,7 +81,7 @@ class Logins:
         """Whether any website answers. If none does, the visitor may be in another network, or they have no TLS."""
         return not all(isinstance(website.entrance.answer, NetworkFailure) for website in self.websites)
 
-    def none(self, reason: str) -> NoReturn:
+    def end_without_logins(self, reason: str) -> NoReturn:
         """End a scenario that has no login to check: as unknown if a login is broken, otherwise as unsupported."""
         for website in self.websites:
             if website.is_broken:

@@ -26,12 +26,12 @@ class Clients:
     pods: Mapping[str, Vantage]
     at_node: At
 
-    def resolving(self, host: str) -> tuple[Finding, ...]:
+    def check_resolution(self, host: str) -> tuple[Finding, ...]:
         """Return findings for the pods that cannot resolve a host correctly."""
         lookups = self._resolve_from_pods(host)
         return self._find_wildcard_answers(host, lookups) or tuple(traffic.unresolved(lookups, host))
 
-    def connecting(self, host: str, port: int) -> tuple[Finding, ...]:
+    def check_connections(self, host: str, port: int) -> tuple[Finding, ...]:
         """Return findings for pods that cannot reach a server. DNS comes first: a wrong address may also accept."""
         lookups = self._resolve_from_pods(host)
         return self._find_wildcard_answers(host, lookups) or tuple(

@@ -94,7 +94,7 @@ class Websites:
         published = {askable(host) for ingress in self.ingresses for host in ingress.hosts}
         return tuple(sorted(published | self.planned))
 
-    def unpublished(self) -> Mapping[str, str]:
+    def find_unpublished(self) -> Mapping[str, str]:
         """Return what each host lacks: an Ingress, or TLS in one of its Ingresses."""
         problems: dict[str, str] = {}
         for host in self.hosts:
@@ -134,7 +134,7 @@ class OwnAnswers:
         )
         return cls(websites.texts, unknown, paths, prefixes)
 
-    def own(self, host: str, answer: Response | NetworkFailure) -> bool:
+    def is_own_response(self, host: str, answer: Response | NetworkFailure) -> bool:
         """Return whether an answer is the website's own."""
         if not isinstance(answer, Response) or answer.status >= SERVER_ERRORS:
             return False
@@ -237,7 +237,7 @@ class Monitor:
         answer = request_https(
             self.internet, host, self.roots, timeout=3.0, path=self.answers.paths.get(host, "/")
         )
-        return UP if self.answers.own(host, answer) else str(answer)
+        return UP if self.answers.is_own_response(host, answer) else str(answer)
 
 
 def all_up(states: Mapping[str, str]) -> bool:

@@ -42,7 +42,7 @@ def test_without_the_state_of_layer_00_the_script_would_make_it_anew_and_a_rebui
     aside = state.rename(state.with_suffix(".aside"))
     try:
         with (
-            provider().rehearsed() as rebuild,
+            provider().open_rehearsal() as rebuild,
             pytest.raises(Problem, match="00-persistent-auth has no resources"),
         ):
             rebuild.plan()

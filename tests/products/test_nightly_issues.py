@@ -123,7 +123,7 @@ def test_a_verification_sets_the_status_of_its_commit(url, tokens):
     made = as_ops("POST", f"{url}/api/v1/user/repos", name=secrets.token_hex(4), auto_init=True)
     commit = as_ops("GET", f"{made['url']}/branches/main")["commit"]["id"]
     token = as_ops("POST", f"{url}/api/v1/users/ops/tokens", name="statuses", scopes=["write:repository"])
-    forge = commit_statuses.Forge.of(made["html_url"], {commit_statuses.TOKEN_VARIABLE: token["sha1"]})
+    forge = commit_statuses.Forge.from_url(made["html_url"], {commit_statuses.TOKEN_VARIABLE: token["sha1"]})
     forge.set(commit, "home", "pending", "waiting")
     forge.set(commit, "home", "failure", "1 new problem: " + "x" * 300)
     (status,) = as_ops("GET", f"{made['url']}/commits/{commit}/status")["statuses"]

@@ -33,7 +33,7 @@ def test_a_rebuild_that_is_killed_at_random_moments_is_resumed(kept: Kept) -> No
     while kills < KILLS:
         moments = sorted(chance.choices(PHASES, k=KILLS - kills), key=PHASES.index)
         before = kept.target().identity
-        with provider().rehearsed() as rebuild:
+        with provider().open_rehearsal() as rebuild:
             agreed = rebuild.plan()
             for phase in (*moments, ""):
                 options = ("--resume",) * rebuild.journal.incomplete

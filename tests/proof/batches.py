@@ -38,7 +38,7 @@ def observers(faults: Sequence[Fault], names: Sequence[Name]) -> Mapping[str, li
     Each scenario runs with the fault that turns the fewest red. A fault with more than ``FEW`` also runs with the first
     scenario of each other feature that it turns red; without an API of each chapter: all fail alike.
     """
-    turned = {fault.slug: list(filter(fault.turns, names)) for fault in faults}
+    turned = {fault.slug: list(filter(fault.is_expected_to_fail, names)) for fault in faults}
     widest_first = sorted(turned, key=lambda slug: -len(turned[slug]))
     narrowest = {name: slug for slug in widest_first for name in turned[slug]}
     found: dict[str, list[Name]] = {}
@@ -58,7 +58,7 @@ def _part(fault: Fault, name: Name) -> str:
 
 def conflicts(batch: Batch, names: Sequence[Name]) -> Iterator[str]:
     """Yield why a red scenario of this run could not be attributed to one of its faults."""
-    turned = {fault.slug: list(filter(fault.turns, names)) for fault in batch}
+    turned = {fault.slug: list(filter(fault.is_expected_to_fail, names)) for fault in batch}
     for one, two in itertools.permutations(batch, 2):
         if one.alone:
             yield f"{one.slug} needs a run of its own"

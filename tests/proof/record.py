@@ -40,7 +40,7 @@ def recording(run: Run, folder: Path, fault: Fault) -> dict[str, Any] | None:
     kept: list[dict[str, Any]] = []
     for scenario in red:
         last = looks_of(scenario, lambda each: _text(folder, each)) or last
-        if fault.turns(name_of(scenario)) and len(kept) < _SCENARIOS:
+        if fault.is_expected_to_fail(name_of(scenario)) and len(kept) < _SCENARIOS:
             kept.append(_scenario(scenario))
     wanted = set(_kinds(fault.cause))
     looks = [facts.encode(each) for kind, each in last.items() if kind in wanted]

@@ -48,7 +48,7 @@ def _matching(pattern: str) -> frozenset[Name]:
 @cache
 def turning(name: Name) -> tuple[str, ...]:
     """Return the slugs of the faults that turn a scenario red."""
-    return tuple(slug for slug, fault in FAULTS.items() if fault.turns(name))
+    return tuple(slug for slug, fault in FAULTS.items() if fault.is_expected_to_fail(name))
 
 
 def is_supported(name: Name) -> bool:

@@ -40,7 +40,9 @@ NAMES = {str(name): name for name in SCENARIOS}
 BY_NEXT_NODE = ("backup_running",)
 """It counts only in the profile next-node: `test_next_node.py` proves it."""
 BATCHES = batches(
-    fault for slug, fault in FAULTS.items() if slug not in BY_NEXT_NODE and any(map(fault.turns, CONFORMANCE))
+    fault
+    for slug, fault in FAULTS.items()
+    if slug not in BY_NEXT_NODE and any(map(fault.is_expected_to_fail, CONFORMANCE))
 )
 SUPPORTED = list(filter(is_supported, CONFORMANCE))
 OBSERVERS = observers([*FAULTS.values()], SUPPORTED)
@@ -143,7 +145,7 @@ def test_the_bootstrap_notices() -> None:
 
 
 def _turned(faults: Iterable[Fault], names: Iterable[Name]) -> list[Name]:
-    return [name for name in names if any(fault.turns(name) for fault in faults)]
+    return [name for name in names if any(fault.is_expected_to_fail(name) for fault in faults)]
 
 
 def _observing(faults: Iterable[Fault]) -> list[Name]:
@@ -210,12 +212,12 @@ def _named(fault: Fault, scenario: Mapping[str, Any]) -> bool:
 def _mismatch(outcome: Outcome, known: str, batch: Batch) -> str:
     scenario, name = outcome.scenarios[known], NAMES[known]
     verdict, called = scenario["verdict"], scenario["causes"]
-    causes = {fault.slug: fault.cause for fault in batch if fault.turns(name)}
+    causes = {fault.slug: fault.cause for fault in batch if fault.is_expected_to_fail(name)}
     if verdict == PINS[known].expected == UNSUPPORTED or (verdict == "pass" and not causes):
         return ""
     if verdict not in RED:
         return f"{verdict}, although it must be red because of {causes}" if causes else verdict
-    if causes and not any(_named(fault, scenario) for fault in batch if fault.turns(name)):
+    if causes and not any(_named(fault, scenario) for fault in batch if fault.is_expected_to_fail(name)):
         objects = [each["object"] for each in scenario["diagnosis"]]
         return f"red because of {causes}, and called {called} of {objects}: {scenario['reason']}"
     if all(fault.must_pass(name) for fault in batch):

@@ -133,7 +133,7 @@ class Owner:
         consent = Consent(name, plan, resume=resume)
         with start.rebuild(self.inventory(), consent, Collector(self.seen)) as run:
             run.grace = grace
-            run.go((*run.destruction, *run.construction))
+            run.run_phases((*run.destruction, *run.construction))
         return run
 
     def runs(self) -> int:

@@ -76,7 +76,7 @@ def resume(owner: Owner, plan: str | None = None, procedure: str | None = None) 
     told = []
     consent = Consent(NAME, plan, resume=True, procedure=procedure)
     with start.rebuild(owner.inventory(), consent, Silence(), lambda new: not told.append(str(new))) as run:
-        run.go((*run.destruction, *run.construction))
+        run.run_phases((*run.destruction, *run.construction))
     return "".join(told)
 
 
@@ -145,7 +145,7 @@ def test_a_cluster_that_is_replaced_just_before_the_command_stays(owner: Owner) 
     with start.rebuild(owner.inventory(), Consent(NAME, owner.planned().digest), Silence()) as run:
         (owner.outside / "identity").write_text(OTHER)
         with pytest.raises(Problem, match="no command was run"):
-            run.go(run.destruction)
+            run.run_phases(run.destruction)
     assert runs(owner) == []
 
 

@@ -58,16 +58,16 @@ class Hosted:
     def _api(self) -> str:
         return f"/api/v1/repos{self._name}"
 
-    def unshown(self, commit: str) -> Iterator[Finding]:
+    def check_push_visible(self, commit: str) -> Iterator[Finding]:
         """Yield a finding if the clone URL is wrong or the commit is not shown.
 
         A Git hook notifies Gitea of a push, so the commit can appear with a short delay.
         """
-        repository = self.session.reads("open a repository", "GET", self._api)
+        repository = self.session.request_json("open a repository", "GET", self._api)
         if repository.get("clone_url") != self.url:
             message = f"the clone URL is {repository.get('clone_url') or 'not set'}; expected {self.url}"
             yield self.session.finding(CLONE_URL_WRONG, message)
-        branches = self.session.does("list branches", "GET", f"{self._api}/branches")
+        branches = self.session.request_ok("list branches", "GET", f"{self._api}/branches")
         if repository.get("empty") or commit not in branches.text:
             yield self.session.finding(
                 PUSH_NOT_SHOWN, "the push succeeded, but Gitea does not show the commit"
@@ -80,29 +80,33 @@ class Hosted:
         """
         file, branch = quote(_FILE), quote(_BRANCH, safe="")
         payload = {"content": base64.b64encode(_TEXT).decode(), "branch": "main", "new_branch": _BRANCH}
-        self.session.does("commit a file", "POST", f"{self._api}/contents/{file}", payload)
-        self.session.does("open a branch", "GET", f"{self._api}/branches/{branch}")
-        raw = self.session.does("read a file", "GET", f"{self._api}/raw/{file}?ref={branch}")
-        archive = self.session.does("download an archive", "GET", f"{self._api}/archive/main.tar.gz")
+        self.session.request_ok("commit a file", "POST", f"{self._api}/contents/{file}", payload)
+        self.session.request_ok("open a branch", "GET", f"{self._api}/branches/{branch}")
+        raw = self.session.request_ok("read a file", "GET", f"{self._api}/raw/{file}?ref={branch}")
+        archive = self.session.request_ok("download an archive", "GET", f"{self._api}/archive/main.tar.gz")
         if raw.body != _TEXT or not archive.body.startswith(_GZIP):
             message = "a downloaded file or archive has the wrong content"
             yield self.session.finding(WRONG_CONTENT, message)
 
-    def openings(self, other: Walker) -> Iterator[Finding]:
+    def check_access_control(self, other: Walker) -> Iterator[Finding]:
         """Yield a finding if an anonymous user or a different user can access the private repository."""
         anonymous, advice = (
             replace(self.session, headers={}),
             "Check that the proxy does not add credentials or identity headers to requests.",
         )
         refs = f"{self._name}.git/info/refs?service=git-upload-pack"
-        self.session.does("clone a repository", "GET", refs)
-        yield from anonymous.unrefused("an anonymous user", "clone a private repository", "GET", refs, advice)
-        yield from anonymous.unrefused(
+        self.session.request_ok("clone a repository", "GET", refs)
+        yield from anonymous.check_denied(
+            "an anonymous user", "clone a private repository", "GET", refs, advice
+        )
+        yield from anonymous.check_denied(
             "an anonymous user", "read a private repository", "GET", self._api, advice
         )
         page = other.get(f"https://{self.session.host}{self._name}")
         if not isinstance(page, Page):
-            raise self.session.found(UNANSWERED, f"a user cannot open a page: {page}", "Read Gitea's log.")
+            raise self.session.build_error(
+                UNANSWERED, f"a user cannot open a page: {page}", "Read Gitea's log."
+            )
         if page.status == _OK:
             advice = "Check which identity provider group grants administrator access in Gitea."
             yield self.session.finding(NOT_REFUSED, "another user can open a private repository", advice)

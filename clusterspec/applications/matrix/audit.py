@@ -19,7 +19,7 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     An empty registration request creates no user; the response lists the stages that a real one requires.
     """
     response = parsed(visitor.ask(f"{_CLIENT}/register", {}).body) or {}
-    flows = visitor.checked(f"{_CLIENT}/register", response.get("flows", []), [{"stages": [str]}])
+    flows = visitor.validate_shape(f"{_CLIENT}/register", response.get("flows", []), [{"stages": [str]}])
     if any("m.login.registration_token" not in flow["stages"] for flow in flows):
         advice = "Set enable_registration to false, or enable registration_requires_token."
         yield visitor.may(SIGN_UP_OPEN, "sign up", f"{_CLIENT}/register", advice)

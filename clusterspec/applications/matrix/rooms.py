@@ -40,51 +40,53 @@ class Client:
         name = self.user.removeprefix("@")
         payload = {"preset": "private_chat", "room_alias_name": name.partition(":")[0]}
         return Room(
-            self.session.reads("create a room", "POST", f"{_CLIENT}/createRoom", payload)["room_id"],
+            self.session.request_json("create a room", "POST", f"{_CLIENT}/createRoom", payload)["room_id"],
             f"#{name}",
         )
 
     def resolve(self, alias: str) -> str:
         """Return the id of the room with an alias."""
         path = f"{_CLIENT}/directory/room/{quote(alias, safe='')}"
-        return str(self.session.reads("find a room by its alias", "GET", path).get("room_id"))
+        return str(self.session.request_json("find a room by its alias", "GET", path).get("room_id"))
 
-    def openings(self, room: Room) -> Iterator[Finding]:
+    def check_access_control(self, room: Room) -> Iterator[Finding]:
         """Yield a finding if the user can read or join the room without an invitation."""
         actor = "a user without an invitation"
-        yield from self.session.unrefused(
+        yield from self.session.check_denied(
             actor, "read a private room", "GET", f"{room.path}/messages?dir=b", _PRIVACY_ADVICE
         )
-        yield from self.session.unrefused(
+        yield from self.session.check_denied(
             actor, "join a private room", "POST", f"{room.path}/join", _PRIVACY_ADVICE
         )
 
     def invite(self, room: Room, user: str) -> None:
         """Invite a user."""
-        self.session.does("invite another user", "POST", f"{room.path}/invite", {"user_id": user})
+        self.session.request_ok("invite another user", "POST", f"{room.path}/invite", {"user_id": user})
 
     def join(self, room: Room) -> str:
         """Join a room by its alias, and return the sync token to pass to `messages`."""
-        self.session.does(
+        self.session.request_ok(
             "join a room by its alias", "POST", f"{_CLIENT}/join/{quote(room.alias, safe='')}", {}
         )
-        return str(self.session.reads("synchronize", "GET", f"{_CLIENT}/sync?timeout=0")["next_batch"])
+        return str(self.session.request_json("synchronize", "GET", f"{_CLIENT}/sync?timeout=0")["next_batch"])
 
     def send_file(self, room: Room, content: bytes) -> None:
         """Upload a file, and send the message that refers to it."""
-        uploaded = self.session.reads("upload a file", "POST", "/_matrix/media/v3/upload", content)
+        uploaded = self.session.request_json("upload a file", "POST", "/_matrix/media/v3/upload", content)
         message = {"msgtype": "m.file", "body": "random bytes", "url": uploaded["content_uri"]}
-        self.session.does("send a message", "PUT", f"{room.path}/send/m.room.message/file", message)
+        self.session.request_ok("send a message", "PUT", f"{room.path}/send/m.room.message/file", message)
 
     def messages(self, room: Room, since: str) -> list[JsonObject]:
         """Return the messages sent since a sync token. The server waits up to five seconds for new events."""
         path = f"{_CLIENT}/sync?since={quote(since)}&timeout={_LONG_POLL_MILLISECONDS}"
-        timeline = part(self.session.reads("synchronize", "GET", path), "rooms", "join", room.id, "timeline")
+        timeline = part(
+            self.session.request_json("synchronize", "GET", path), "rooms", "join", room.id, "timeline"
+        )
         return [event["content"] for event in parts(timeline, "events") if event["type"] == "m.room.message"]
 
     def download(self, url: str) -> bytes:
         """Download the file at "mxc://SERVER/ID", using the legacy media path for servers before Matrix 1.11."""
         action, media = "download a file", url.removeprefix("mxc://")
-        versions = self.session.reads(action, "GET", "/_matrix/client/versions").get("versions", ())
+        versions = self.session.request_json(action, "GET", "/_matrix/client/versions").get("versions", ())
         root = "/_matrix/client/v1/media" if "v1.11" in versions else "/_matrix/media/v3"
-        return self.session.does(action, "GET", f"{root}/download/{media}").body
+        return self.session.request_ok(action, "GET", f"{root}/download/{media}").body

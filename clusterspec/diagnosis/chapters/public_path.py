@@ -104,7 +104,7 @@ def _probe_api_health(context: Context) -> ApiHealth:
 
 
 def _probe_vips_from_internet(context: Context) -> Mapping[str, Connected | NetworkFailure]:
-    vips, internet = context.inventory.vips, context.stranger()
+    vips, internet = context.inventory.vips, context.require_internet_vantage()
     endpoints = {"api": (vips.api, API_PORT), "dns": (vips.dns, _DNS), "ingress": (vips.ingress, _HTTPS)}
     return {name: tcp.connect(internet, str(vip), port, QUICK) for name, (vip, port) in endpoints.items()}
 

@@ -78,7 +78,7 @@ def _classify_file(tree_pair: Trees, path: str, databases: Collection[str]) -> s
     is_old = tree_pair.predates(path) if is_missing else tree_pair.is_unchanged(path)
     if not is_old and entry.mtime >= tree_pair.start:
         return "later"
-    if tree_pair.is_passing(path):
+    if tree_pair.is_ephemeral(path):
         return "passing"
     if is_missing and tree_pair.is_excluded(path):
         return "excluded"
@@ -118,7 +118,7 @@ def _find_differences(tree_pair: Trees, paths: Iterable[str]) -> tuple[set[str],
 
 
 def _compute_checksums(tree: Tree, paths: Collection[str]) -> dict[str, str]:
-    lines = (line.partition("  ") for line in tree.each(_CHECKSUM, paths).split("\n"))
+    lines = (line.partition("  ") for line in tree.run_on_files(_CHECKSUM, paths).split("\n"))
     checksums = {tree.in_claim(name): checksum for checksum, _, name in lines}
     return {path: checksums[path] for path in paths if path in checksums}
 

@@ -92,7 +92,7 @@ def _find(site: Site, copy: Copy, preferred: str) -> Original:
         )
     )
     for place, mounts, ready in candidates:
-        shell, now = site.moved_to(namespace).shell(place), int(time.time())
+        shell, now = site.for_namespace(namespace).shell(place), int(time.time())
         if ready and (clock := _read_clock(shell)):
             return Original(namespace, place.pod, mounts, start.earlier(now - clock), shell)
     reason = "no container that mounts it has a shell and `date`" if candidates else "no pod mounts it"

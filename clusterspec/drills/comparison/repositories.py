@@ -109,7 +109,7 @@ def _read_refs(tree: Tree, folders: Iterable[str]) -> Mapping[str, dict[str, tup
         and match[1] in wanted
     ]
     refs = defaultdict[str, dict[str, tuple[str, str]]](dict)
-    for line in tree.each('grep "" /dev/null "$@" 2>/dev/null', files).splitlines():
+    for line in tree.run_on_files('grep "" /dev/null "$@" 2>/dev/null', files).splitlines():
         if (ref_match := _IN_FILE.fullmatch(line)) and (folder := tree.in_claim(ref_match[1])) in wanted:
             if ref_match[2]:
                 refs[folder][ref_match[2]] = ref_match[3], f"{folder}/{ref_match[2]}"

@@ -24,7 +24,7 @@ def of_sqlite(original: Original, both: Trees, file: str = "") -> Comparison:
         if paths[0] not in entries:
             raise ValueError(f"{original} has no file {file} in this PVC")
     else:
-        files = (path for path, entry in entries.items() if entry.is_file and not both.is_passing(path))
+        files = (path for path, entry in entries.items() if entry.is_file and not both.is_ephemeral(path))
         paths = sorted(sqlite.among(both.original, (path for path in files if not both.is_excepted(path))))
         if not paths:
             raise ValueError(

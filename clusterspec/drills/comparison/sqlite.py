@@ -65,7 +65,7 @@ def among(tree: Tree, paths: Iterable[str]) -> set[str]:
     sized = (
         path for path in paths if tree.entries[path].size and not tree.entries[path].size % _SMALLEST_PAGE
     )
-    return set(filter(None, map(tree.in_claim, tree.each(_HAS_HEADER, sized).split("\0"))))
+    return set(filter(None, map(tree.in_claim, tree.run_on_files(_HAS_HEADER, sized).split("\0"))))
 
 
 def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
@@ -121,7 +121,7 @@ def _fetch(tree: Tree, path: str) -> _Fetched:
     ):
         raise _NotComparable(f"it is larger than {size(_MAX_BYTES)}")
     for _ in range(_ATTEMPTS):
-        process = tree.shell(_FETCH, tree.there(path))
+        process = tree.shell(_FETCH, tree.to_container_path(path))
         if process.returncode == NO_PROGRAM:
             raise _NotComparable("an image lacks `gzip`, `base64` or `md5sum`")
         if process.returncode:

@@ -66,7 +66,7 @@ class Tree:
     entries: Mapping[str, Entry] = field(repr=False)
     unread: int = 0
 
-    def there(self, path: str) -> str:
+    def to_container_path(self, path: str) -> str:
         """Convert a PVC path to a container path."""
         mount = next(mount for mount in self.mounts if PurePosixPath(path).is_relative_to(mount.folder))
         return str(PurePosixPath(mount.path, PurePosixPath(path).relative_to(mount.folder)))
@@ -75,9 +75,9 @@ class Tree:
         """Convert a container path to a PVC path; return "" if it is outside the PVC."""
         return _in_claim(self.mounts, name)
 
-    def each(self, script: str, paths: Iterable[str]) -> str:
+    def run_on_files(self, script: str, paths: Iterable[str]) -> str:
         """Run a script with these files as arguments and return its output."""
-        names = "".join(f"{self.there(path)}\0" for path in paths)
+        names = "".join(f"{self.to_container_path(path)}\0" for path in paths)
         return self.shell('xargs -0 sh -c "$1" sh', script, stdin=names).stdout if names else ""
 
 
@@ -140,7 +140,7 @@ class Trees:
     def shown(self, path: str) -> str:
         """Return a path as the application sees it."""
         is_mounted = any(PurePosixPath(path).is_relative_to(mount.folder) for mount in self.original.mounts)
-        return self.original.there(path) if is_mounted else path
+        return self.original.to_container_path(path) if is_mounted else path
 
     def is_excepted(self, path: str) -> bool:
         """Whether the scenario lists the path as an exception."""
@@ -150,7 +150,7 @@ class Trees:
     def _excepted(self) -> list[str]:
         return [self.original.in_claim(pattern) or pattern for pattern in self.scope.excepted]
 
-    def is_passing(self, path: str) -> bool:
+    def is_ephemeral(self, path: str) -> bool:
         """Whether the path is a cache, lock or session file."""
         name = posixpath.basename(path).lower()
         return any(fnmatchcase(name, pattern) for pattern in _EPHEMERAL_FILES) or any(

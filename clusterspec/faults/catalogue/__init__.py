@@ -46,7 +46,9 @@ def relation() -> Mapping[str, tuple[str, ...]]:
 
 def causes(scenario: Name) -> tuple[str, ...]:
     """Return the root causes of all faults that must make a scenario fail."""
-    return tuple(dict.fromkeys(fault.cause for fault in discover().values() if fault.turns(scenario)))
+    return tuple(
+        dict.fromkeys(fault.cause for fault in discover().values() if fault.is_expected_to_fail(scenario))
+    )
 
 
 def _iter_faults() -> Iterator[Fault]:

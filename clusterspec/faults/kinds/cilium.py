@@ -35,7 +35,7 @@ def agents(target: Target) -> Agents:
 
 def no_agent() -> Gate[Target]:
     """Return a gate that detects a node without a Cilium agent."""
-    return found("NoAgent", lambda target: agents(target).absent())
+    return found("NoAgent", lambda target: agents(target).find_missing_agents())
 
 
 @dataclass(frozen=True, slots=True)

@@ -58,7 +58,7 @@ class FileChanged(FaultKind):
         return hosts.select(target, self.on)
 
     def _save(self, target: Target, host: str) -> str:
-        file = self._files(target, host)[0]
+        file = self._resolve_files(target, host)[0]
         text = file.read_text()
         for pattern, _ in self._expand_changes(target, host):
             if not re.search(pattern, text):
@@ -66,18 +66,18 @@ class FileChanged(FaultKind):
         return filled(target, self.restarts)
 
     def _inject(self, target: Target, host: str, program: str) -> None:
-        for file in self._files(target, host):
+        for file in self._resolve_files(target, host):
             change(file, partial(_apply_replacements, self._expand_changes(target, host)))
         _restart(target, host, program, api=self.api)
 
     def _revert(self, target: Target, host: str, program: str) -> None:
-        put_back(target, host, program, self._files(target, host), api=self.api)
+        put_back(target, host, program, self._resolve_files(target, host), api=self.api)
 
     def _is_reverted(self, target: Target, host: str, program: str) -> bool:
-        is_restored = not any(map(is_kept, self._files(target, host)))
+        is_restored = not any(map(is_kept, self._resolve_files(target, host)))
         return is_restored and (not program or reach.runs(target, host, program))
 
-    def _files(self, target: Target, host: str) -> list[Path]:
+    def _resolve_files(self, target: Target, host: str) -> list[Path]:
         root = reach.lab(target).root(host)
         first, *others = (root / filled(target, path).lstrip("/") for path in self.paths)
         return [first, *(file for file in others if file.parent.exists())]

@@ -181,9 +181,9 @@ class ObjectAdded(FaultKind):
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
         # A custom resource is deleted together with its CRD.
-        return self.new_kind or (get(target, place) is None and not self._pods(target, place))
+        return self.new_kind or (get(target, place) is None and not self._list_remaining_pods(target, place))
 
-    def _pods(self, target: Target, place: str) -> Iterable[Json]:
+    def _list_remaining_pods(self, target: Target, place: str) -> Iterable[Json]:
         """Return the pods of a deleted workload that still exist."""
         labels = self.manifest.get("spec", {}).get("selector", {}).get("matchLabels")
         if not labels:

@@ -219,7 +219,7 @@ def administering_pods(snapshot: Snapshot, trusted: Collection[str] | None = Non
     """
     if trusted is None:
         flux_controllers = (
-            ref for ref in snapshot.of("Deployment") if SCENARIOS["flux"].judges(snapshot, ref)
+            ref for ref in snapshot.of("Deployment") if SCENARIOS["flux"].applies_to(snapshot, ref)
         )
         trusted = {"kube-system", *(ref.namespace for ref in flux_controllers)}
     pod_of_account = {

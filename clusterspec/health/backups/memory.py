@@ -37,7 +37,9 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
         and not any(fnmatchcase(data.place(Ref.parse(name)), pattern) for pattern in forget)
     }
     drills = tuple(restore_test for restore_test in restores.every(out) if restore_test.cluster == identity)
-    recalled = snapshot.expecting(replace(snapshot.expectations, former_backups=former, drills=drills))
+    recalled = snapshot.with_expectations(
+        replace(snapshot.expectations, former_backups=former, drills=drills)
+    )
     current = former | {
         str(stored.ref): str(backup.plan)
         for stored in data.every(recalled)

@@ -16,7 +16,7 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
     """Report Flux controllers with zero replicas. Their objects stay Ready, which hides the problem."""
     for ref, deployment in snapshot.of("Deployment").items():
         if (
-            SCENARIOS["flux"].judges(snapshot, ref)
+            SCENARIOS["flux"].applies_to(snapshot, ref)
             and not desired(ref, deployment)
             and not zero_is_meant(snapshot, ref)
         ):

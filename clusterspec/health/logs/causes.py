@@ -95,7 +95,7 @@ class ContainerLog:
         repeated = _DIGITS.sub("", self.text).count(_DIGITS.sub("", key_line)) >= _REPEATS
         return line(key_line) if repeated or crashes.error_lines(self.text) else ""
 
-    def called(self) -> list[Ref]:
+    def list_called_services(self) -> list[Ref]:
         """Return the Services that the container's settings name."""
         spec = {**part(self.snapshot.get(self.pod), "spec"), "containers": [self._spec], "initContainers": []}
         references = of_pod(self.snapshot, self.pod.namespace, {"spec": spec})
@@ -103,7 +103,7 @@ class ContainerLog:
             *dict.fromkeys(reference.target for reference in references if reference.target.kind == "Service")
         ]
 
-    def quoted(self) -> list[Evidence]:
+    def quote_tail(self) -> list[Evidence]:
         """Quote the last lines, preceded by the most informative line if that came earlier."""
         lines = [line(text) for text in self.text.splitlines() if text.strip()][-_QUOTED_LINES:]
         key_line = crashes.telling_line(self.text)
@@ -120,7 +120,10 @@ class ContainerLog:
         """
         snapshot, errors = self.snapshot, replace(self, text=self.last_errors())
         key_line, hangs = crashes.telling_line(self.text), symptom.rule is INIT_CONTAINER_HANGS
-        because, called = list(messages.unreached(snapshot, errors.text, self.pod.namespace)), self.called()
+        because, called = (
+            list(messages.unreached(snapshot, errors.text, self.pod.namespace)),
+            self.list_called_services(),
+        )
         lacks_a_server = server_fails or messages.NO_CONNECTION.search(key_line)
         if hangs or (not because and lacks_a_server and not self._names_external_host(key_line)):
             because += (service for service in called if hangs or service in snapshot.objects)
@@ -139,7 +142,7 @@ class ContainerLog:
             because += messages.resolvers(snapshot)
         yield replace(
             symptom,
-            evidence=(*symptom.evidence, *self.quoted()),
+            evidence=(*symptom.evidence, *self.quote_tail()),
             because=tuple(dict.fromkeys((*(finding.object for finding in proven_findings), *because))),
         )
         yield from map(self.of_workload, proven_findings)
@@ -180,7 +183,7 @@ class ContainerLog:
         key_line = crashes.telling_line(self.text)
         return bool(messages.NO_CONNECTION.search(self.text)) or crashes.mechanism_of(key_line) is None
 
-    def forbidden(self, level: Level) -> Iterator[Finding]:
+    def find_rbac_denials(self, level: Level) -> Iterator[Finding]:
         """Report a ServiceAccount whose request was denied, unless a role now grants the permission."""
         for text in reversed(self.text.splitlines()):
             match = rights.FORBIDDEN.search(text)
@@ -189,12 +192,12 @@ class ContainerLog:
                     FORBIDDEN,
                     Ref("ServiceAccount", match[1], match[2]),
                     f"the API server denies a request from {self.workload}: {line(match[0])}",
-                    *self.quoted(),
+                    *self.quote_tail(),
                     level="problem" if denial == "confirmed" else level,
                 )
                 return
 
-    def full(self, level: Level) -> Iterator[Finding]:
+    def find_full_pvcs(self, level: Level) -> Iterator[Finding]:
         """Report the full PVC: the one mounted at the error's path, or the only PVC if there is no path."""
         error_line = next(filter(FULL.search, self.text.splitlines()), "")
         if not error_line:
@@ -208,16 +211,16 @@ class ContainerLog:
             mounts = [mount for mount in mounts if mount["mountPath"] in error_line]
         for mount in mounts:
             claim = Ref("PersistentVolumeClaim", self.pod.namespace, str(claims[mount["name"]]))
-            yield Finding.of(VOLUME_FULL, claim, line(error_line), *self.quoted(), level=level)
+            yield Finding.of(VOLUME_FULL, claim, line(error_line), *self.quote_tail(), level=level)
 
-    def absent(self, services: Sequence[Ref], called: Sequence[Ref]) -> Iterator[Finding]:
+    def find_missing_services(self, services: Sequence[Ref], called: Sequence[Ref]) -> Iterator[Finding]:
         """Report missing Services that the configuration names, or that the log clearly uses as hosts."""
         for service in dict.fromkeys(services):
             name = re.escape(service.name)
             as_host = rf"lookup {name}\b|[\"']{name}[\"':]|{name}\.{re.escape(service.namespace)}"
             if service in called or re.search(as_host, self.text):
                 message = f"it does not exist, but {self.workload} tries to connect to it"
-                yield Finding.of(NOT_FOUND, service, message, *self.quoted(), check="other")
+                yield Finding.of(NOT_FOUND, service, message, *self.quote_tail(), check="other")
 
 
 def last_words(snapshot: Snapshot, workload: Ref, pod: Ref, status: JsonObject) -> ContainerLog:

@@ -67,7 +67,7 @@ class ApiLogs:
             raise NotRead(Why.REMOVED)
         return data.decode(errors="replace")
 
-    def settled(self, unread: Iterable[UnreadLog]) -> list[UnreadLog]:
+    def reclassify_failures(self, unread: Iterable[UnreadLog]) -> list[UnreadLog]:
         """Reclassify kubelet failures as plain request failures if that kubelet served other logs."""
         return [
             replace(log, why=Why.FAILED.value)

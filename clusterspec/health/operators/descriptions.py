@@ -75,10 +75,10 @@ class Entry:
             and all(
                 _matches_any([annotations.get(key)], patterns) for key, patterns in self.annotations.items()
             )
-            and (not self.after or snapshot.age(self.began(item)) >= durations.seconds(self.after))
+            and (not self.after or snapshot.age(self.read_start_time(item)) >= durations.seconds(self.after))
         )
 
-    def began(self, item: JsonObject) -> str:
+    def read_start_time(self, item: JsonObject) -> str:
         """Return the timestamp at the `since` path, or else the object's creation time."""
         times = [*values_at(item, self.since), table(item, "metadata").get("creationTimestamp")]
         return next((time for time in times if isinstance(time, str)), "")

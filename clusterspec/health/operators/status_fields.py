@@ -93,7 +93,7 @@ def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
         reason=camel_case(state) if len(words(state)) <= _LONGEST_REASON_WORDS else "",
         remediation=_advice(ref),
         level=level,
-        since=part.changed(),
+        since=part.read_transition_time(),
     )
 
 
@@ -175,5 +175,5 @@ def known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
         *fields,
         remediation=_advice(ref),
         level="problem" if entry.means == "problem" else "warning",
-        since=entry.began(item) if entry.since else "",
+        since=entry.read_start_time(item) if entry.since else "",
     )

@@ -69,17 +69,17 @@ class Part:
             if isinstance(value, str) and _STATE_KEY.search(key) and not _NOT_THE_PRESENT.search(key)
         }
 
-    def ended(self) -> str:
+    def read_end_time(self) -> str:
         """Return when the task that it describes ended; "" if it does not say."""
         return self._time(_END_KEY)
 
-    def started(self) -> str:
+    def read_start_time(self) -> str:
         """Return when the task started; "" if unknown."""
         return self._time(_START_KEY)
 
-    def changed(self) -> str:
+    def read_transition_time(self) -> str:
         """Return when the current state began; "" if unknown."""
-        return self.ended() or self._time(_TRANSITION_KEY)
+        return self.read_end_time() or self._time(_TRANSITION_KEY)
 
     def _time(self, name: re.Pattern[str]) -> str:
         times = (value for key, value in self.fields.items() if name.fullmatch(key))
@@ -140,7 +140,7 @@ def _walk_parts(part: Part) -> Iterator[Part]:
         for fields in members or [table(cast("object", value))]:
             inner = Part((*part.path, key), fields)
             # Skip finished tasks in collections (history), and entries that describe other objects.
-            is_record = (members or part.path) and inner.ended()
+            is_record = (members or part.path) and inner.read_end_time()
             if fields and not is_record and not ("kind" in fields and "name" in fields):
                 yield from _walk_parts(inner)
 

@@ -41,7 +41,7 @@ def copies_data(ref: Ref) -> bool:
 
 
 def _is_task(ref: Ref, item: JsonObject) -> bool:
-    looks_like_task = _TASK_KIND.search(_plain_kind(ref)) or Part((), table(item, "status")).ended()
+    looks_like_task = _TASK_KIND.search(_plain_kind(ref)) or Part((), table(item, "status")).read_end_time()
     return (
         bool(item and looks_like_task)
         and ref.kind not in {"Job", "CronJob"}
@@ -83,7 +83,7 @@ def _is_obsolete(snapshot: Snapshot, ref: Ref) -> bool:
 
 def _read_start_time(item: JsonObject) -> str:
     """Return a task's start time, which can precede its creation: Velero recreates Backups from storage."""
-    started = Part((), table(item, "status")).started()
+    started = Part((), table(item, "status")).read_start_time()
     is_earlier = "1971" < started < created(item)  # Go writes the year 1 for no time
     return started if is_earlier else created(item)
 
@@ -93,9 +93,9 @@ def _read_end_time(item: JsonObject) -> str:
     status = Part((), table(item, "status"))
     summary = status.summary()
     if summary and summary.get("status") != "True":
-        return status.ended()
+        return status.read_end_time()
     changes = (str(task_condition.get("lastTransitionTime") or "") for task_condition in conditions(item))
-    return status.ended() or max((*changes, created(item)))
+    return status.read_end_time() or max((*changes, created(item)))
 
 
 def _has_succeeded(snapshot: Snapshot, item: JsonObject) -> bool:

@@ -128,7 +128,7 @@ class ContainerStatus:
 
     def _may_be_killed_again(self, run: float) -> bool:
         """Whether a probe killed the container and has not passed since. `run` is the uptime in seconds."""
-        killer = self.killer()
+        killer = self.find_killing_probe()
         if killer is None or not (killer.failures or self._restarts > 1):
             return False
         if not self.status.get("ready"):
@@ -150,7 +150,7 @@ class ContainerStatus:
             and self._restarts < _LOOP_RESTARTS
             and self.ended.get("reason") != "OOMKilled"
         )
-        killer = self.killer() if early else None
+        killer = self.find_killing_probe() if early else None
         return killer is not None and not killer.has_failed_since(self._started)
 
     def _termination_seconds(self) -> float:
@@ -159,14 +159,14 @@ class ContainerStatus:
     def _killing_probes(self) -> tuple[Probe, Probe]:
         return self._probe("startup"), self._probe("liveness")
 
-    def killer(self) -> Probe | None:
+    def find_killing_probe(self) -> Probe | None:
         """Return the probe whose failure made the kubelet kill the container."""
         seconds = self._termination_seconds()
         return next(
             (probe for probe in self._killing_probes() if probe.has_killed(self.ended, seconds)), None
         )
 
-    def suspected_killer(self) -> Probe | None:
+    def guess_killing_probe(self) -> Probe | None:
         """Return the probe whose timing matches the last run, if no Event or error explains the termination."""
         if self.snapshot.events(self.ref) or (self.ended.get("exitCode") and self.last_words().last_errors()):
             return None

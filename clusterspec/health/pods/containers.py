@@ -99,17 +99,20 @@ class Container(ContainerStatus):
         elif self._is_running and not self.status.get("ready"):
             yield from self._report_unready()
 
-    def refusals(self) -> Iterator[Finding]:
+    def check_logged_refusals(self) -> Iterator[Finding]:
         """Report a ready container that repeatedly logs RBAC denials or a full volume."""
         log = self._log(previous=False)
-        for pattern, related_findings in ((rights.FORBIDDEN, log.forbidden), (FULL, log.full)):
+        for pattern, related_findings in (
+            (rights.FORBIDDEN, log.find_rbac_denials),
+            (FULL, log.find_full_pvcs),
+        ):
             if len(list(filter(pattern.search, log.text.splitlines()))) > 1:
                 yield from map(log.of_workload, related_findings("warning"))
 
-    def flapping(self) -> Iterator[Finding]:
+    def check_flapping(self) -> Iterator[Finding]:
         """Report a container that is ready now but fails its readiness probe intermittently."""
         probe = self._probe("readiness")
-        if self.status.get("ready") and probe.flaps(self._started, self.snapshot):
+        if self.status.get("ready") and probe.is_flapping(self._started, self.snapshot):
             message = f"is ready, but has failed its readiness probe {probe.count} times since {probe.first_failure}"
             finding = self._build_finding(READINESS_FLAPS, message, of_event(self.ref, probe.failures[0]))
             yield replace(finding, since=probe.first_failure, aside=True)
@@ -186,7 +189,7 @@ class Container(ContainerStatus):
         # The runtime's own message; any other is the end of the log.
         not_executed = line(ended.get("message")) if ended.get("reason") in restarts.NOT_EXECUTED else ""
         if ended.get("reason") == "OOMKilled" or restarts.KILLED_AT_START.search(not_executed):
-            yield self._report_oom_kill(f"({exit_summary})", state, *log.quoted())
+            yield self._report_oom_kill(f"({exit_summary})", state, *log.quote_tail())
         elif killer := self.killer():
             killed = f"has been killed {self._restarts} times" if self._restarts > 1 else "was killed"
             finding = self._build_finding(
@@ -251,7 +254,7 @@ class Container(ContainerStatus):
     def _report_hanging_init(self) -> Iterator[Finding]:
         log = self._log(previous=False)
         error_text = crashes.telling_line(log.text)
-        unserved = any(self._is_unserved(service) for service in log.called())
+        unserved = any(self._is_unserved(service) for service in log.list_called_services())
         waits = unserved or bool(log.last_errors() or messages.NO_CONNECTION.search(error_text))
         # A Job may do its whole work in an init container, such as a dump before the upload.
         quiet_grace = _HOUR_SECONDS if self._is_task else _QUIET_INIT_SECONDS

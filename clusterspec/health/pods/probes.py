@@ -190,7 +190,7 @@ class Probe:
             return on_time or bool(self.failures)
         return reached_threshold and (on_time or code == 0)
 
-    def flaps(self, started: str, snapshot: Snapshot) -> bool:
+    def is_flapping(self, started: str, snapshot: Snapshot) -> bool:
         """Whether the probe failed often and recently, and not in one streak as during startup or an outage."""
         if self.count < _FLAPPING_FAILURES:
             return False

@@ -147,7 +147,7 @@ def _select_objects(snapshot: Snapshot, subject: Scenario) -> list[Ref]:
     return [
         ref
         for ref in candidates
-        if snapshot.namespace in {"", ref.namespace} and subject.judges(snapshot, ref)
+        if snapshot.namespace in {"", ref.namespace} and subject.applies_to(snapshot, ref)
     ]
 
 

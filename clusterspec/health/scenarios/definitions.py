@@ -44,7 +44,7 @@ class Scenario:
     selects: Callable[[Snapshot, Ref], bool] | None = None
     custom_kinds: tuple[str, ...] = ()
 
-    def judges(self, snapshot: Snapshot, ref: Ref) -> bool:
+    def applies_to(self, snapshot: Snapshot, ref: Ref) -> bool:
         """Whether the scenario checks an object."""
         of_its_kinds = not self.kinds or ref.kind in self.kinds
         return of_its_kinds and (self.selects is None or self.selects(snapshot, ref))
@@ -56,7 +56,7 @@ class Scenario:
     def count(self, snapshot: Snapshot) -> int:
         """Return how many of its objects a snapshot has."""
         within = (ref for ref in snapshot.objects if snapshot.namespace in {"", ref.namespace})
-        return sum(self.judges(snapshot, ref) for ref in within)
+        return sum(self.applies_to(snapshot, ref) for ref in within)
 
 
 _CONTROLLERS_OF_FLUX = frozenset(

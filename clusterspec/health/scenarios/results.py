@@ -110,7 +110,7 @@ def _summarize_root_cause(snapshot: Snapshot, root: Finding, causes: Sequence[Ca
         notes.append(f"just before: {causes[0].change}")
     confirmed = any(map(_is_confirmed, causes))
     return replace(
-        root_finding.quoting(*notes),
+        root_finding.with_evidence(*notes),
         level="problem" if confirmed else "warning",
         latent=all(finding.latent for finding in (root, *effects)),
         since=next((finding.since for finding in (root, *effects) if finding.since), ""),

@@ -63,7 +63,7 @@ def _create_cache(_snapshot: Snapshot) -> dict[Check, list[Finding]]:
 def _match_subject(check: Check, wider: Check) -> Callable[[Snapshot, Finding], bool]:
     """Return a filter for the broader scenario's findings about this scenario's objects."""
     return lambda snapshot, finding: (
-        finding.check == wider and scenario_of(check).judges(snapshot, finding.object)
+        finding.check == wider and scenario_of(check).applies_to(snapshot, finding.object)
     )
 
 

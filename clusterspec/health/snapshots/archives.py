@@ -114,7 +114,7 @@ class _Reader:
                 raise error
             name = Path(error.filename).relative_to(folder.parent).as_posix()
             self._omissions.add(Omitted.UNOPENED, name)
-            self._omissions.damaged(name, "cannot be opened")
+            self._omissions.record_damage(name, "cannot be opened")
 
         walked = os.walk(folder, onerror=record_walk_error)
         for path in sorted(Path(parent, name) for parent, _, names in walked for name in names):
@@ -130,7 +130,7 @@ class _Reader:
             except OSError:
                 self._omissions.add(Omitted.UNOPENED, name)
                 if is_document:
-                    self._omissions.damaged(name, "cannot be opened")
+                    self._omissions.record_damage(name, "cannot be opened")
 
     def add_file(self, name: str, file: io.BufferedReader) -> None:
         if file.seekable() and streams.is_zip(file.peek(4)):
@@ -165,11 +165,11 @@ class _Reader:
     def _add_archive(self, name: str, stream: Stream, depth: int, *, is_tar: bool) -> None:
         if depth > _MAX_DEPTH or self._unpacked_bytes > self._limit * _MAX_EXPANSION_FACTOR:
             self._omissions.add(Omitted.BEYOND_LIMIT, name)
-            self._omissions.damaged(name, "is nested too deeply or is too large")
+            self._omissions.record_damage(name, "is nested too deeply or is too large")
         elif is_tar:
             self._add_all(name, streams.of_tar(stream), depth)
             if stream.cut:
-                self._omissions.damaged(name, "ends early, or is damaged")
+                self._omissions.record_damage(name, "ends early, or is damaged")
         elif len(content := stream.read(self._limit + 1)) <= self._limit:
             self._add_zip(name, io.BytesIO(content), depth)
         else:
@@ -182,7 +182,7 @@ class _Reader:
         except zipfile.BadZipFile:
             file.seek(0)
             self._add_all(name, streams.of_cut_zip(Stream(file)), depth)
-            self._omissions.damaged(name, "ends early, or is damaged")
+            self._omissions.record_damage(name, "ends early, or is damaged")
 
     def _without_password(
         self, name: str, members: Iterable[tuple[str, Stream]]
@@ -193,7 +193,7 @@ class _Reader:
             if not name:
                 raise Unreadable("the archive has a password or an unknown compression: unpack it") from None
             self._omissions.add(Omitted.UNOPENED, name)
-            self._omissions.damaged(name, "has a password or an unknown compression")
+            self._omissions.record_damage(name, "has a password or an unknown compression")
 
     def _add_all(self, archive: str, members: Iterable[tuple[str, Stream]], depth: int) -> None:
         for inner, stream in members:

@@ -67,7 +67,7 @@ class Parsed:
     line: int = 0
     foreign_lines: int = 0
 
-    def broken(self, line: int, *, at_end: bool) -> None:
+    def record_syntax_error(self, line: int, *, at_end: bool) -> None:
         """Record a syntax error."""
         self.line = self.line or line
         self.damage = self.damage or (ENDS_EARLY if at_end else f"is damaged at line {line}")
@@ -104,14 +104,14 @@ def _parse_json(text: str, parsed: Parsed) -> None:
         if not _JSON_START.match(text, start):
             end = _end_of_line(text, start)
             if not parsed.line and _JSON_FRAGMENT.match(text, start, end):
-                parsed.broken(text.count("\n", 0, start) + 1, at_end=False)
+                parsed.record_syntax_error(text.count("\n", 0, start) + 1, at_end=False)
             parsed.foreign_lines += not parsed.line
             continue
         try:
             document, end = decoder.raw_decode(text, start)
         except json.JSONDecodeError as error:
             errors, end = errors + 1, _end_of_line(text, error.pos)
-            parsed.broken(error.lineno, at_end=not _VISIBLE.search(text, end))
+            parsed.record_syntax_error(error.lineno, at_end=not _VISIBLE.search(text, end))
             parsed.documents += _recover_json_items(text, start, error.pos, decoder)
             continue
         # After an error, what is indented may be a part of an object, such as a PVC template.
@@ -150,7 +150,9 @@ def _parse_yaml(text: str, parsed: Parsed, *, cut: bool) -> None:
             raise
         except (ValueError, yaml.YAMLError) as error:
             line = getattr(getattr(error, "problem_mark", None), "line", 0)
-            parsed.broken(lines_before + line + 1, at_end=is_last and line >= chunk.rstrip().count("\n"))
+            parsed.record_syntax_error(
+                lines_before + line + 1, at_end=is_last and line >= chunk.rstrip().count("\n")
+            )
             document = _recover_yaml_items(chunk)
         else:
             if is_last and (cut or _is_truncated(document, chunk)):

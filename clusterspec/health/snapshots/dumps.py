@@ -194,7 +194,7 @@ def sort(files: Files, contents: Contents) -> tuple[list[stored_objects.Listing]
         if name in logs_with_objects:
             continue
         if parsed.damage and name in contents.essential:
-            omissions.damaged(name, parsed.damage)
+            omissions.record_damage(name, parsed.damage)
         if name in used:
             omissions.add(Omitted.FOREIGN_LINE, *[name] * parsed.foreign_lines)
         if name not in used or (name in contents.errors and name not in contents.essential):
@@ -212,7 +212,7 @@ def _match_log_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omi
         omissions.add(Omitted.STRAY_LOG if names_a_log(name) else Omitted.NO_OBJECTS, name)
         # sosreport keeps only the end of long output.
         if _END_OF_LIST.search(content[-200:]) and not names_a_log(name):
-            omissions.damaged(name, "lacks its beginning")
+            omissions.record_damage(name, "lacks its beginning")
     logs_by_run: dict[Run, str] = {}
     # Of two files of one run, one may be an empty first attempt, or have only the last lines.
     for match, name, text in sorted(

@@ -81,7 +81,7 @@ def _with_logs(
     source = FileLogs(objects, logs)
     excerpts, unread_logs = log_excerpts.gather(objects, source, logs.keys())
     # Copying the snapshot discards cached results that were derived without the logs.
-    snapshot = objects.expecting(objects.expectations)
+    snapshot = objects.with_expectations(objects.expectations)
     snapshot.logs, snapshot.unread_logs = scrubber.finish(excerpts), tuple(unread_logs)
     return snapshot, source.unused()
 
@@ -245,7 +245,7 @@ def _load_files(files: archives.Files) -> Snapshot:
             raise Unreadable(f"it has {len(snapshot_documents)} snapshots: name one")
         omissions.add(Omitted.BESIDE_SNAPSHOT, *(name for name in names if name != snapshot_documents[0][0]))
         if (parsed := contents.parsed.get(snapshot_documents[0][0])) and parsed.damage:
-            omissions.damaged(snapshot_documents[0][0], parsed.damage)
+            omissions.record_damage(snapshot_documents[0][0], parsed.damage)
         return _load_saved_snapshot(snapshot_documents[0][1], omissions)
     listings, logs = dumps.sort(files, contents)
     if not (items := [item for listing in listings for item in listing.items]):

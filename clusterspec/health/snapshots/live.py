@@ -124,7 +124,7 @@ def _take(
         namespace=namespace,
         unread=unread,
         logs=scrubber.finish(excerpts),
-        unread_logs=source.settled(unread_logs),
+        unread_logs=source.reclassify_failures(unread_logs),
     )
 
 

@@ -48,7 +48,7 @@ class Omissions:
         """Record one skipped part per name."""
         self._names[reason] += names
 
-    def damaged(self, name: str, how: str) -> None:
+    def record_damage(self, name: str, how: str) -> None:
         """Record that a file ("" for the whole dump) is damaged. `how` is a phrase such as "ends early"."""
         self._damage.setdefault(name, how)
 

@@ -121,11 +121,11 @@ def _check_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         findings = [*_add_ready_counts(snapshot, ref, findings)]
     yield from findings
     for container in snapshot.derived(_index_containers_with_logs).get(ref, ()):
-        yield from container.refusals()
+        yield from container.check_logged_refusals()
     for name, pod in snapshot.derived(Pods).alive(ref):
         if is_ready(pod) and snapshot.events(name, "Unhealthy"):
             for status in statuses(pod):
-                yield from Container(snapshot, ref, name, status, 0).flapping()
+                yield from Container(snapshot, ref, name, status, 0).check_flapping()
 
 
 def _add_ready_counts(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding]) -> Iterator[Finding]:

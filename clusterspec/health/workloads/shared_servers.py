@@ -93,7 +93,7 @@ class _Client:
         if not self.kind:
             return None
         in_errors = self._servers(self._services(self._hosts_in(self.log.last_errors())), self.kind)
-        called = self._servers(self.log.called(), self.kind)
+        called = self._servers(self.log.list_called_services(), self.kind)
         if server := _get_single(in_errors) or _get_single(called):
             return server
         fitting = called or self._servers(self.log.snapshot.of("Service"), self.kind)
@@ -196,7 +196,7 @@ def _build_finding(subject: Ref, message: str, remediation: str, clients: Sequen
         CLIENTS_REFUSED,
         subject,
         f"{message}: {crashes.telling_line(log.text)}",
-        *log.quoted(),
+        *log.quote_tail(),
         remediation=remediation,
         related=workloads,
         needed_by=workloads,

@@ -63,7 +63,7 @@ class CronJob:
         """The files and credentials that the pods mount."""
         return pod.contents(self.plan)
 
-    def surroundings(self) -> list[Object]:
+    def build_prerequisites(self) -> list[Object]:
         """Return the objects that the pods need, except the Secret, in the order in which to apply them."""
         (volume,) = _load_template("base/volume.yaml")
         volume["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
@@ -78,9 +78,9 @@ class CronJob:
             _build_config_map("clusterspec-inventory", files),
         ]
 
-    def withdrawn(self) -> list[Object]:
+    def list_obsolete_bindings(self) -> list[Object]:
         """Return the unneeded role bindings that an installation with other options may have left behind."""
-        required = self.surroundings()
+        required = self.build_prerequisites()
         candidates = (*self._build_roles("conformance"), *wide_rights())
         return [
             manifest
@@ -135,7 +135,7 @@ class CronJob:
 
     def files(self) -> dict[str, str]:
         """Return the manifests by file name, for a Git repository. They contain no secrets."""
-        objects = {"clusterspec-nightly.yaml": [*self.surroundings(), self.schedule()]}
+        objects = {"clusterspec-nightly.yaml": [*self.build_prerequisites(), self.schedule()]}
         return {
             name: yaml.dump_all(manifests, Dumper=_BlockStyleDumper, sort_keys=False)
             for name, manifests in objects.items()

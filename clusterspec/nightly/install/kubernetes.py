@@ -43,7 +43,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
         CannotObserve: the API server does not answer.
 
     """
-    objects, values = cronjob.surroundings(), cronjob.contents.secrets()
+    objects, values = cronjob.build_prerequisites(), cronjob.contents.read_secrets()
     existing_secret = api.get(f"the Secret {SECRET}", _get_object_path(_SECRET), optional=True)
     available_keys = {*values, *part(existing_secret or {}, "data")}
     unset_variables = [name for key, name in cronjob.contents.variables.items() if key not in available_keys]
@@ -60,7 +60,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
             "the volume", _get_object_path(manifest), optional=True
         ):
             _apply(api, manifest)
-    for manifest in cronjob.withdrawn():
+    for manifest in cronjob.list_obsolete_bindings():
         _remove(api, manifest)
     secret = {**_SECRET, "data": {key: b64encode(value).decode() for key, value in values.items()}}
     if existing_secret is None:

@@ -40,7 +40,7 @@ class Contents:
     named: Mapping[str, Path] = field(default_factory=dict[str, Path])
     variables: Mapping[str, str] = field(default_factory=dict[str, str])
 
-    def secrets(self) -> dict[str, bytes]:
+    def read_secrets(self) -> dict[str, bytes]:
         """Read the Secret's values, skipping unset environment variables. Raises ``Problem``."""
         values = {key: _read_file(file) for key, file in self.named.items()}
         for key, name in self.variables.items():

@@ -105,7 +105,7 @@ class Service:
             f"StandardOutput=truncate:{output}\nStandardError=inherit\n"
         )
 
-    def lacking(self, *, needed: bool) -> list[Path]:
+    def list_missing_credentials(self, *, needed: bool) -> list[Path]:
         """Return the credential files that do not exist. ``needed`` is as in ``Plan.variables``."""
         names = [
             name
@@ -215,7 +215,8 @@ def install(service: Service) -> Iterator[str]:
         (_UNITS / name).write_text(text, encoding="utf-8")
         yield f"wrote {_UNITS / name}"
     yield from (
-        f"{path} is missing: scenarios that need it are unknown" for path in service.lacking(needed=False)
+        f"{path} is missing: scenarios that need it are unknown"
+        for path in service.list_missing_credentials(needed=False)
     )
     yield f"waiting for the first heartbeat of the service, as the user {service.user}"
     yield from _send_first_heartbeat(service)
@@ -231,7 +232,7 @@ def _check_prerequisites(service: Service) -> None:
         )
     if os.geteuid() != 0:
         raise Problem("only root can install units", "run this command with sudo, or use --write-to=FOLDER")
-    if missing_files := service.lacking(needed=True):
+    if missing_files := service.list_missing_credentials(needed=True):
         raise Problem(
             f"the service has no value for {', '.join(f'${path.name}' for path in missing_files)}",
             f"write each value to its file, readable only by root: {', '.join(map(str, missing_files))}",

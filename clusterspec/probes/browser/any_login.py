@@ -125,7 +125,7 @@ class _Login:
         started_at = changed_at = idle_since = time.monotonic()
         deadline = deadlines.Deadline(SECONDS)
         while (now := time.monotonic()) < started_at + deadline.limit:
-            screen = window.look()
+            screen = window.read_screen()
             # Reading a busy page blocks, and that delay must not count as idle time.
             read_at = time.monotonic()
             if screen is None or screen != previous_screen or window.is_changing:
@@ -229,7 +229,7 @@ class _Login:
     def _submit_form(self, screen: Screen, last_field: Control) -> None:
         """Submit the form by either a click or Enter. Doing both could count as two login attempts."""
         input_element = self._window.element(last_field)
-        current_screen = self._window.look()
+        current_screen = self._window.read_screen()
         button = (
             forms.submit_button(current_screen, last_field)
             if current_screen and current_screen.url == screen.url

@@ -70,7 +70,7 @@ def _authenticate(
     window = application.begin(visitor.page, site)
     if isinstance(window, Stuck):
         return window
-    return visitor.distrusts(window.url) or provider.sign_in(window, username, password)
+    return visitor.check_tls_trust(window.url) or provider.sign_in(window, username, password)
 
 
 def sign_out(

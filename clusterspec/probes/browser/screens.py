@@ -158,7 +158,7 @@ class Window:
             for request in self._list_pending_requests()
         )
 
-    def look(self) -> Screen | None:
+    def read_screen(self) -> Screen | None:
         """Wait briefly and return a snapshot of the page, or None during a navigation."""
         try:
             self.page.wait_for_timeout(_POLL_MILLISECONDS)

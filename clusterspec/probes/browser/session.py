@@ -126,7 +126,7 @@ class Visitor:
             text = title = ""
         return Visit(place(self.page.url), title, status, text, tuple(self._console))
 
-    def distrusts(self, url: str) -> NetworkFailure | None:
+    def check_tls_trust(self, url: str) -> NetworkFailure | None:
         """Return why no secret may be entered at this URL; None if it may."""
         url_parts = urlsplit(url)
         if url_parts.scheme != "https":
@@ -213,7 +213,7 @@ class Browser:
             CannotObserve: there is no Chromium, or it does not start.
 
         """
-        chromium = self._started()
+        chromium = self._ensure_started()
         relay = self._get_relay(vantage)
         context = chromium.new_context(
             proxy={"server": relay.server, "bypass": "<-loopback>"},
@@ -247,7 +247,7 @@ class Browser:
         self._relays.append((vantage, Relay(vantage)))
         return self._relays[-1][1]
 
-    def _started(self) -> Chromium:
+    def _ensure_started(self) -> Chromium:
         if self._chromium is not None and self._chromium.is_connected():
             return self._chromium
         if line := extras.lacking("browser"):

@@ -79,7 +79,7 @@ def credential(config: Kubeconfig, seconds: float) -> Credential:
 def refused(config: Kubeconfig) -> None:
     """Note that the server did not accept the credential, so that a plugin is asked for a new one."""
     if config.user.get("exec"):
-        _get_plugin(config).doubt()
+        _get_plugin(config).invalidate()
 
 
 def impersonation(config: Kubeconfig) -> list[tuple[str, str]]:
@@ -208,7 +208,7 @@ class _Plugin:
             raise NoCredential(self._answer)
         return self._answer
 
-    def doubt(self) -> None:
+    def invalidate(self) -> None:
         with self._lock:
             self._until = min(self._until, self._answered + _PAUSE)
 

@@ -61,7 +61,7 @@ class Kubeconfig:
             if self.destination not in _copies:
                 _copies[self.destination] = _Copy(self, memory.File("kubeconfig", self.document()))
             copy = _copies[self.destination]
-            copy.take(self)
+            copy.update_credentials(self)
             return copy.file.path
 
     def __str__(self) -> str:
@@ -100,7 +100,7 @@ class _Copy:
     file: memory.File
     seen: object = None
 
-    def take(self, latest: Kubeconfig) -> None:
+    def update_credentials(self, latest: Kubeconfig) -> None:
         """Take over the credentials of a context that has the same destination."""
         if latest.destination == self.config.destination and latest.user != self.config.user:
             self.config = latest
@@ -113,7 +113,7 @@ class _Copy:
             file_versions = [(stat.st_ino, stat.st_mtime_ns, stat.st_size) for stat in states]
             if file_versions != self.seen and len(file_versions) == len(self.config.files):
                 self.seen = file_versions
-                self.take(read(self.config.files, self.config.context))
+                self.update_credentials(read(self.config.files, self.config.context))
 
 
 _copies: dict[str, _Copy] = {}
@@ -154,7 +154,7 @@ def adopted(path: Path) -> Kubeconfig:
         )
     except (OSError, ValueError, StopIteration):
         raise Unusable(f"{path} is not a copy of a kubeconfig", "start the run again") from None
-    config = Contexts((path,), [document]).chosen(None)
+    config = Contexts((path,), [document]).select_context(None)
     return replace(config, files=tuple(map(Path, origin["extension"]["files"])))
 
 
@@ -164,7 +164,7 @@ def _find_copy(path: Path) -> _Copy | None:
 
 def read(files: Sequence[Path], context: str | None = None) -> Kubeconfig:
     """Return a context of the merged files; None: the current one. Raises Unusable."""
-    return Contexts(files).chosen(context)
+    return Contexts(files).select_context(context)
 
 
 class Contexts:
@@ -190,14 +190,14 @@ class Contexts:
         if not (self.contexts or self.current):
             raise kubefiles.none(self._named)
 
-    def leading_to(self, server: str) -> list[str]:
+    def find_by_server(self, server: str) -> list[str]:
         """The names of the contexts with this API server, in the order of the files."""
         clusters = {
             name for name, entry in self.clusters.items() if str(entry.get("server")).rstrip("/") == server
         }
         return [name for name, entry in self.contexts.items() if entry.get("cluster") in clusters]
 
-    def chosen(self, context: str | None) -> Kubeconfig:
+    def select_context(self, context: str | None) -> Kubeconfig:
         """Return one context; None: the current one."""
         name = context or self.current
         if name not in self.contexts:

@@ -127,7 +127,7 @@ class HelmRelease(Reconciled):
             for latest, before in pairwise(self.upgrades[:2])
         )
 
-    def restless(self, commit: datetime, since: datetime | None = None) -> bool:
+    def has_upgrade_loop(self, commit: datetime, since: datetime | None = None) -> bool:
         """Tell whether it was upgraded twice after this commit was fetched, or once without any change.
 
         since: earlier upgrades do not count, as only a further one would remove them from the history.

@@ -129,7 +129,7 @@ class Agents:
         agent_pods = kubernetes.pods(self.api, self.namespace, selector)
         return {pod.node: pod for pod in agent_pods if not pod.terminating}
 
-    def absent(self) -> Iterator[Finding]:
+    def find_missing_agents(self) -> Iterator[Finding]:
         """Yield the nodes without a ready agent."""
         if (pods := self.pods()) is None:
             advice = "Install Cilium, or correct [cni.cilium] in the inventory."
@@ -148,7 +148,7 @@ class Agents:
             elif not pod.ready:
                 yield Finding.of(AGENT_NOT_READY, _make_pod_ref(pod), str(pod), reason=pod.reason)
 
-    def ask(self, *command: str) -> dict[Pod, Any]:
+    def run_debug_command(self, *command: str) -> dict[Pod, Any]:
         """Run a `cilium-dbg` command in each ready agent and return the parsed output by pod."""
         ready = [pod for pod in (self.pods() or {}).values() if pod.ready]
         return at_once(lambda pod: self._run_in_agent(pod, command), ready, most=_MAX_CONCURRENT_COMMANDS)
@@ -168,8 +168,8 @@ def _make_pod_ref(pod: Pod) -> Ref:
 
 def unhealthy(agents: Agents) -> Iterator[Finding]:
     """Yield findings for nodes without a ready agent and for failures that the ready agents report."""
-    yield from agents.absent()
-    for pod, status in agents.ask("status").items():
+    yield from agents.find_missing_agents()
+    for pod, status in agents.run_debug_command("status").items():
         for rule, message in _find_status_problems(status):
             yield Finding.of(rule, _make_pod_ref(pod), f"on {pod.node}, {message}")
 
@@ -263,7 +263,7 @@ def _get_qualified_name(item: JsonObject) -> str:
 
 def unreplaced(agents: Agents) -> Iterator[Finding]:
     """Yield each kube-proxy that runs, and each node whose agent is absent or leaves Services to it."""
-    dependent_nodes = [*agents.absent(), *_find_kube_proxy_users(agents)]
+    dependent_nodes = [*agents.find_missing_agents(), *_find_kube_proxy_users(agents)]
     advice = (
         "Keep kube-proxy until Cilium replaces it on every node: Services would stop without it."
         if dependent_nodes
@@ -281,7 +281,7 @@ def unreplaced(agents: Agents) -> Iterator[Finding]:
 
 
 def _find_kube_proxy_users(agents: Agents) -> Iterator[Finding]:
-    for pod, status in agents.ask("status").items():
+    for pod, status in agents.run_debug_command("status").items():
         # Before 1.16, "Strict" meant the same.
         if (mode := part(status, "kube-proxy-replacement").get("mode")) not in {"True", "Strict"}:
             message = f"its agent has KubeProxyReplacement {mode}"
@@ -311,7 +311,7 @@ def frontends(api: Api) -> dict[tuple[str, int], str]:
 
 def untranslated(agents: Agents, wanted: Mapping[tuple[str, int], str]) -> Iterator[Finding]:
     """Yield the nodes whose agent lacks one of these `frontends`."""
-    for pod, services in agents.ask("service", "list").items():
+    for pod, services in agents.run_debug_command("service", "list").items():
         realized = (part(service, "status", "realized", "frontend-address") for service in services or ())
         missing = sorted(
             wanted.keys() - {(frontend.get("ip"), frontend.get("port")) for frontend in realized}

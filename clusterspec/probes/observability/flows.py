@@ -71,7 +71,7 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
         kind, _, subject = name.partition(" ")
         if kind == "job":
             yield from _check_job(history, subject, monitors.get(subject, Ref("ScrapeJob", "", subject)))
-        elif kind == "pod" and subject in ready and (change := history.count(name).collapsed(1)):
+        elif kind == "pod" and subject in ready and (change := history.count(name).detect_collapse(1)):
             message = f"the pod is ready and used to be scraped, but has no target {change.since}"
             yield Finding.of(
                 FLOW_STOPPED,
@@ -86,7 +86,7 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
             # A program that still offers the metric has nothing to report in it.
             if (
                 is_lost
-                and (change := history.count(name).collapsed(1))
+                and (change := history.count(name).detect_collapse(1))
                 and not series.offering(server, metric)
             ):
                 names = ", ".join(sorted(readers[metric]))
@@ -118,7 +118,7 @@ def _read_series_at(server: Server, metrics: Collection[str], at: float) -> Read
 
 def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
     flow = history.level(f"job {job}")
-    if (change := flow.collapsed(_FACTOR)) and change.usual >= _FEW_SERIES:
+    if (change := flow.detect_collapse(_FACTOR)) and change.usual >= _FEW_SERIES:
         message = (
             f"a target used to have {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
         )
@@ -128,7 +128,7 @@ def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
             message,
             remediation="Check its metric_relabel_configs, and what its targets return.",
         )
-    if change := flow.ran_away(_FACTOR, _MANY_SERIES):
+    if change := flow.detect_surge(_FACTOR, _MANY_SERIES):
         message = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
         yield Finding.of(
             FLOW_RUNS_AWAY,
@@ -161,11 +161,11 @@ def of_lines(
         )
     for namespace in history.names:
         flow = history.count(namespace)
-        if namespace in active_namespaces and (change := flow.ceased()):
+        if namespace in active_namespaces and (change := flow.detect_stop()):
             message = f"the namespace had lines at every reading of a week, and has had none {change.since}"
             advice = "Compare `kubectl logs` of its pods with the store: either they hang, or their lines are dropped."
             yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), message, remediation=advice)
-        change = flow.ran_away(_FACTOR, _MANY_LINES_PER_SECOND)
+        change = flow.detect_surge(_FACTOR, _MANY_LINES_PER_SECOND)
         if change and rates(now, _STILL_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
             message = (
                 f"the namespace logs {change.present:.0f} lines a second {change.since}; the previous peak was "
@@ -192,12 +192,12 @@ def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> It
     history = past.history(rates, now)
     for integration in history.present:
         flow = history.level(integration)
-        if change := flow.ceased():
+        if change := flow.detect_stop():
             message = f"Alertmanager notified by {integration} at every reading of a week, and has not {change.since}"
             yield Finding.of(
                 FLOW_STOPPED, alerts, message, remediation="Check the route of the alert that always fires."
             )
-        change = flow.ran_away(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
+        change = flow.detect_surge(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
         if change and rates(now, 2 * _STILL_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
             sends = (
                 f"Alertmanager sends {change.present * 3600:.0f} notifications an hour by {integration} "

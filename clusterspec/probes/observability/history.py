@@ -41,18 +41,18 @@ class Flow:
 
     amounts: tuple[tuple[float, float], ...]
 
-    def collapsed(self, factor: float) -> Change | None:
+    def detect_collapse(self, factor: float) -> Change | None:
         """Detect a drop by `factor` below the preceding readings. Suits flows without a daily cycle."""
         return self._change(lambda before, after: _detect_drop(before[-_FEWEST_READINGS:], after, factor))
 
-    def ceased(self) -> Change | None:
+    def detect_stop(self) -> Change | None:
         """Detect an hour at zero after a week of nonzero readings. Suits flows that may pause."""
         change = self._change(lambda before, after: min(before) if min(before) and not any(after) else None)
         if change and change.age >= HOUR and self.amounts[0][0] - change.age >= 7 * DAY:
             return change
         return None
 
-    def ran_away(self, factor: float, least: float) -> Change | None:
+    def detect_surge(self, factor: float, least: float) -> Change | None:
         """Detect a rise to at least `least` that exceeds the previous peak by `factor`."""
         if not self.amounts or self.amounts[-1][1] < least:
             return None

@@ -146,7 +146,7 @@ class Pipeline:
         labels = {self.labels.namespace: printed.namespace}
         return self.store.lines(Question(labels, printed.since - _SKEW, now + _SKEW))
 
-    def numbered(self, printed: Printed, count: int, now: float) -> Iterator[Finding]:
+    def check_numbered_lines(self, printed: Printed, count: int, now: float) -> Iterator[Finding]:
         """Yield findings for numbered test lines that are mislabelled, lost or duplicated."""
         stored_lines = self.lines(printed, now)
         nodes = {pod: node for node, pod in printed.pods.items()}
@@ -169,7 +169,7 @@ class Pipeline:
                 message = f"{doubled} of {count} lines from {node} are there more than once"
                 yield Finding.of(LINES_DOUBLED, self._object, message)
 
-    def long(self, printed: Printed, now: float) -> Iterator[Finding]:
+    def check_long_lines(self, printed: Printed, now: float) -> Iterator[Finding]:
         """Yield what is wrong with `TRACE` and `LONG` from the one pod. The trace may be one entry or several."""
         stored_lines, (node,) = self.lines(printed, now), printed.pods
         times = [[line.at for line in stored_lines if wanted in line.text] for wanted in TRACE]
@@ -189,7 +189,7 @@ class Pipeline:
         message = f"a line of {len(LONG)} characters was truncated to {lengths[0]} characters"
         return Finding.of(LINE_CUT, self._object, message)
 
-    def absent(self, pods: Collection[JsonObject], now: float) -> Iterator[Finding]:
+    def find_missing_namespaces(self, pods: Collection[JsonObject], now: float) -> Iterator[Finding]:
         """Yield each namespace that is not in the store, although one of these pods has printed in the last hour."""
         stored = self.store.values(self.labels.namespace, now - retention.HOUR - _SKEW, now + _SKEW)
         missing = dict[str, str]()

@@ -150,9 +150,9 @@ class Visitor:
             document = reply.json()
         except ValueError:
             return None
-        return self.checked(path, document, shape)
+        return self.validate_shape(path, document, shape)
 
-    def checked(self, path: str, found: object, shape: Shape) -> Any:
+    def validate_shape(self, path: str, found: object, shape: Shape) -> Any:
         """Return the JSON from a path. Raises CannotObserve if it has another shape."""
         try:
             return shaped(found, shape)

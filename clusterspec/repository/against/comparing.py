@@ -30,16 +30,16 @@ def judge(terms: Terms, repository: Repository, before: Repository) -> Audit:
 
     Both are checked with the current rules, so a rule that the change enables reports no old findings.
     """
-    old_audit = replace(terms, waivers=Waivers()).judge(before)
+    old_audit = replace(terms, waivers=Waivers()).run_audit(before)
     old_findings = Counter(baseline.identity(waivers.UNREAD, unread) for unread in old_audit.unread)
     for slug, rule_result in old_audit.judgements.items():
         results = (*rule_result.findings, *rule_result.unsure, *rule_result.outside)
         old_findings.update(baseline.identity(slug, finding) for finding in results if not rule_result.why)
     terms = replace(terms, rules=(*terms.rules, *RULES), waivers=replace(terms.waivers, earlier=old_findings))
-    new_audit = terms.judge(replace(repository, earlier=before, _once={}))
+    new_audit = terms.run_audit(replace(repository, earlier=before, _once={}))
     # A waiver that has expired in the meantime is not caused by the change.
     stale = (
-        {problem.object for problem in terms.judge(before).problems}
+        {problem.object for problem in terms.run_audit(before).problems}
         if _has_same_waivers(repository, before, terms)
         else ()
     )
@@ -50,4 +50,6 @@ def judge(terms: Terms, repository: Repository, before: Repository) -> Audit:
 
 def _has_same_waivers(repository: Repository, before: Repository, terms: Terms) -> bool:
     files = {waiver.place.file for waiver in terms.waivers.waivers}
-    return bool(files) and all(before.files.glance(file) == repository.files.glance(file) for file in files)
+    return bool(files) and all(
+        before.files.read_lossy(file) == repository.files.read_lossy(file) for file in files
+    )

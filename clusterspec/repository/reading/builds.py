@@ -40,9 +40,11 @@ class Builds:
         self._staged: dict[Delivery, tuple[str, Renderer]] = {}
         self.undelivered: list[Undelivered] = []
 
-    def of_root(self, kustomization: FluxKustomization) -> Build | None:
+    def start_root_build(self, kustomization: FluxKustomization) -> Build | None:
         """Start the render of a root, whose folder is known."""
-        delivery = self._deliveries.of(kustomization.object.get("spec", "sourceRef"), kustomization.object)
+        delivery = self._deliveries.resolve_source(
+            kustomization.object.get("spec", "sourceRef"), kustomization.object
+        )
         path = path_of(kustomization.object)
         if delivery is not None and delivery.copies is not None and path in delivery.folders:
             return self._start_in_artifact(kustomization, delivery, path)
@@ -51,11 +53,11 @@ class Builds:
         in_place = in_place if kustomization.source else replace(in_place, sure=False)
         return self._start_in_checkout(kustomization, in_place, is_root=True)
 
-    def of(self, obj: Object) -> tuple[FluxKustomization, Build | None]:
+    def start_build(self, obj: Object) -> tuple[FluxKustomization, Build | None]:
         """Resolve a Kustomization's folder in the repository and start rendering it."""
         path, reference = path_of(obj), obj.get("spec", "sourceRef")
         source = f"{get(reference, 'kind')} {get(reference, 'name')}"
-        delivery = self._deliveries.of(reference, obj)
+        delivery = self._deliveries.resolve_source(reference, obj)
         pathless = flux.kustomization(obj, None, rooted=True)
         if "${" in path:
             self._record_unread(
@@ -82,11 +84,11 @@ class Builds:
             self._record_undelivered(pathless, delivery, unread)
         return pathless, None
 
-    def finished(self, kustomization: FluxKustomization, build: Build) -> str | None:
+    def wait_for_build(self, kustomization: FluxKustomization, build: Build) -> str | None:
         """Wait for a render and record its outcome. Return the YAML, or None if it failed."""
         rendered, reach = build.rendered.result(), build.known.in_the_repository(build.reach)
         fallback = kustomization.object.at("spec", "path")
-        if self._rendering.account(
+        if self._rendering.record_render(
             kustomization.path or "", reach, rendered, "/".join(kustomization.key), fallback
         ):
             return rendered.text
@@ -130,7 +132,7 @@ class Builds:
                 f".copies-{hashlib.sha256(repr((delivery.files, delivery.open)).encode()).hexdigest()[:12]}"
             )
             copies = {join(staging_folder, name): file for name, file in sorted(delivery.files.items())}
-            index = self._rendering.known.of_copies(
+            index = self._rendering.known.index_artifact(
                 copies, (join(staging_folder, folder) for folder in delivery.open)
             )
             self._staged[delivery] = staging_folder, self._rendering.renderer.of_artifact(index)
@@ -167,7 +169,10 @@ class Builds:
                 ],
             }
         return Build(
-            delivery, index, renderer.reach(folder, spec, ignored), renderer.ask(folder, spec, ignored)
+            delivery,
+            index,
+            renderer.reach(folder, spec, ignored),
+            renderer.start_render(folder, spec, ignored),
         )
 
     def _record_unread(
@@ -180,14 +185,14 @@ class Builds:
             text,
             renderer="/".join(kustomization.key),
         )
-        self._rendering.lacks(unread)
+        self._rendering.record_unread(unread)
         return unread
 
     def _record_external(self, kustomization: FluxKustomization, reason: str) -> None:
         reference = kustomization.object.get("spec", "sourceRef")
         text = f"{get(reference, 'kind')} {get(reference, 'name')} {path_of(kustomization.object)}"
         place, name = kustomization.object.at("spec", "sourceRef"), "/".join(kustomization.key)
-        self._rendering.lacks(
+        self._rendering.record_unread(
             Unread(place, "rendered", reason, text, elsewhere=True, cause="source", renderer=name)
         )
 

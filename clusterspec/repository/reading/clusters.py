@@ -52,7 +52,7 @@ class Clusters:
         reached = {first.key: first}
         objects: list[Object] = []
         settings: Settings = {}
-        waiting = [(first, builds.of_root(first))]
+        waiting = [(first, builds.start_root_build(first))]
         unstarted: list[Object] = []
         while waiting:
             # Flux tries a Kustomization again until its variables and its source exist.
@@ -80,7 +80,7 @@ class Clusters:
             ready = [kustomization for kustomization in unstarted if not deliveries.is_awaited(kustomization)]
             for kustomization in ready if ready or waiting else list(unstarted):
                 unstarted.remove(kustomization)
-                child, build = builds.of(kustomization)
+                child, build = builds.start_build(kustomization)
                 reached[child.key] = child
                 waiting.append((child, build))
         self.supplies.append(Supply(deliveries, tuple(objects), tuple(builds.undelivered)))
@@ -99,7 +99,7 @@ class Clusters:
     ) -> tuple[Object, ...]:
         name, path = "/".join(kustomization.key), kustomization.path or ""
         spec, files = kustomization.object.get("spec", default={}), build.known.files
-        text = builds.finished(kustomization, build)
+        text = builds.wait_for_build(kustomization, build)
         if text is None:
             return ()
         if "postBuild" in spec and "$" in text:
@@ -126,13 +126,13 @@ class Clusters:
             return text
         variables.unset.clear()
         try:
-            substituted = variables.put_into(text, strict=True)
+            substituted = variables.substitute(text, strict=True)
         except BadSubstitution as error:
             match = re.search(r"^kind: (.*)\n(?:.*\n)*?  name: (.*)", text, re.MULTILINE)
             reason = (
                 f"Flux cannot substitute in {' '.join(match.groups()) if match else 'an object'}: {error}"
             )
-            self.rendering.lacks(
+            self.rendering.record_unread(
                 Unread(kustomization.object.at("spec", "postBuild"), "rendered", reason, text=text)
             )
             return text

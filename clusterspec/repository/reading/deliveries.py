@@ -118,14 +118,14 @@ class Deliveries:
         if kind == ARTIFACT:
             return not any(name in self._artifacts_of(obj) for obj in self._rendered)
         is_rendered = any((obj.kind, obj.name) == (kind, name) for obj in self._rendered)
-        return kind == GIT and not is_rendered and self._sources.named(reference, by) is not None
+        return kind == GIT and not is_rendered and self._sources.find_source(reference, by) is not None
 
     @property
     def artifacts(self) -> frozenset[str]:
         """The names of the artifacts that the rendered generators make."""
         return frozenset(name for obj in self._rendered for name in self._artifacts_of(obj))
 
-    def of(self, reference: Any, by: Object) -> Delivery | None:
+    def resolve_source(self, reference: Any, by: Object) -> Delivery | None:
         """Resolve a ``sourceRef`` to its content. Return None for an artifact that no generator creates."""
         kind, name = str(get(reference, "kind", default=GIT)), str(get(reference, "name", default=SYSTEM))
         if kind == ARTIFACT:
@@ -136,7 +136,7 @@ class Deliveries:
             return None
         rendered = [obj for obj in self._rendered if (obj.kind, obj.name) == (kind, name)]
         namespace = get(reference, "namespace") or by.namespace
-        source = self._sources.named({"kind": kind, "name": name, "namespace": namespace}, by)
+        source = self._sources.find_source({"kind": kind, "name": name, "namespace": namespace}, by)
         if kind == "HelmChart" or (
             source and address(str(source.get("spec", "url"))) not in self._sources.own
         ):
@@ -160,7 +160,7 @@ class Deliveries:
         """Yield the errors that prevent rendered sources from being built, including unused sources."""
         for obj in self._rendered:
             deliveries = (
-                [self.of({"kind": GIT, "name": obj.name}, obj)]
+                [self.resolve_source({"kind": GIT, "name": obj.name}, obj)]
                 if obj.kind == GIT
                 else map(self._get_artifact, self._artifacts_of(obj).values())
             )
@@ -214,7 +214,7 @@ class Deliveries:
 
     def _follows_the_checkout(self, source: Object) -> bool:
         """Whether a source tracks the root's branch. A tag or another branch may have different files."""
-        root = self._sources.named({"kind": GIT, "name": SYSTEM}, source)
+        root = self._sources.find_source({"kind": GIT, "name": SYSTEM}, source)
         branch, followed = _branch(source), {_branch(root)} if root else {"", "main", "master"}
         return branch is not None and (source.name == SYSTEM or branch in followed)
 
@@ -222,7 +222,7 @@ class Deliveries:
         copies, external_folders, defects, sure = dict(own.files), list(own.open), list(own.defects), own.sure
         for index, include in enumerate(maps(source.get("spec", "include"))):
             name = str(get(include, "repository", "name"))
-            other = self.of({"kind": GIT, "name": name}, source) or self._external
+            other = self.resolve_source({"kind": GIT, "name": name}, source) or self._external
             origin = join("", str(include.get("fromPath") or "").lstrip("/"))
             target = join("", str(include.get("toPath") or name).lstrip("/"))
             if other.is_open(origin) or not other.sure:
@@ -257,7 +257,7 @@ class Deliveries:
         """The source that "@alias" stands for."""
         for reference in maps(generator.get("spec", "sources")):
             if f"@{reference.get('alias')}" == alias:
-                delivery = self.of(reference, generator) or self._external
+                delivery = self.resolve_source(reference, generator) or self._external
                 if self._prefix and delivery.copies is None:
                     below = {
                         path: file for path, file in delivery.files.items() if within(path, self._prefix)

@@ -65,7 +65,7 @@ class Files:
     def __contains__(self, name: str) -> bool:
         return name in self._all
 
-    def ending(self, *suffixes: str) -> tuple[str, ...]:
+    def with_suffixes(self, *suffixes: str) -> tuple[str, ...]:
         """Return the file names with one of these suffixes, ignoring case."""
         return tuple(name for name in self.names if name.lower().endswith(suffixes))
 
@@ -100,7 +100,7 @@ class Files:
         is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
         return data.decode("utf-16" if is_utf16 else "utf-8-sig").replace("\r\n", "\n")
 
-    def glance(self, name: str) -> str | None:
+    def read_lossy(self, name: str) -> str | None:
         """Return a file's text with undecodable bytes replaced, or None if it cannot be read."""
         try:
             return self.data(name).decode("utf-8", "replace").replace("\0", "")
@@ -122,7 +122,7 @@ class Files:
             reason = f"it cannot be opened: {error.strerror}"
         elif isinstance(error, UnicodeDecodeError):
             reason = f"it is not text in UTF-8, from byte {error.start} on"
-        return Unread(Place(name), kind, reason, text=self.glance(name))
+        return Unread(Place(name), kind, reason, text=self.read_lossy(name))
 
 
 def discover(root: Path, known: Iterable[str] = ()) -> Files:

@@ -63,7 +63,7 @@ def read(files: Files) -> Terraform:
     folders: dict[str, Folder] = {}
     roots: list[tuple[str, Folder, Node]] = []
     unread: list[Unread] = []
-    for name in files.ending(*SUFFIXES, "terraform.tfvars", ".auto.tfvars"):
+    for name in files.with_suffixes(*SUFFIXES, "terraform.tfvars", ".auto.tfvars"):
         if HIDDEN.search(name):
             continue
         try:

@@ -44,7 +44,7 @@ class Charts:
         self.own = own
         self.used: set[str] = set()
 
-    def rendered(self, releases: list[HelmRelease]) -> Iterator[HelmRelease]:
+    def render_releases(self, releases: list[HelmRelease]) -> Iterator[HelmRelease]:
         """Yield the releases, with rendered objects for those that use a local chart."""
         futures = [
             self._start_render(release, release.local) if release.local else None for release in releases
@@ -155,23 +155,23 @@ class Charts:
             file = file if file in self._files else chart.document.file
             documents, parse_errors = yamls.documents(file, part)
             error = error or next((unread.why for unread in parse_errors), "")
-            text = self._files.glance(file) or ""
+            text = self._files.read_lossy(file) or ""
             for body in (body for document in documents for body in bodies(document.body)):
                 obj = of_body(body, None)
                 namespace = obj.namespace or release.namespace
                 obj = replace(
                     obj, namespace=namespace, generated_in=file, renderer=str(release), template=text
                 )
-                objects.append(self._rendering.scopes.without_wrong(obj))
+                objects.append(self._rendering.scopes.normalize_namespace(obj))
         names = self._list_files(chart)
         self._rendering.used |= dict.fromkeys(names, "chart")
         if not error:
             return tuple(objects)
         text = "\n".join(
-            self._files.glance(name) or "" for name in names if not name.endswith((".md", ".tgz"))
+            self._files.read_lossy(name) or "" for name in names if not name.endswith((".md", ".tgz"))
         )
         reason = f"the chart {chart.folder or '.'} is not rendered: {unquoted(' '.join(error.split()))}"
-        self._rendering.lacks(
+        self._rendering.record_unread(
             Unread(
                 Place(chart.document.file),
                 "rendered",

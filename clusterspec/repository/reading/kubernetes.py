@@ -40,7 +40,7 @@ class Scopes:
 
     defined: Mapping[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
 
-    def without_wrong(self, obj: Object) -> Object:
+    def normalize_namespace(self, obj: Object) -> Object:
         """Return the object without its namespace if its kind is cluster-scoped."""
         if not obj.namespace:
             return obj

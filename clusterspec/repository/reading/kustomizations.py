@@ -103,7 +103,7 @@ class Index:
             folder: self._parse_kustomization(folder, document) for folder, document in self.documents.items()
         }
 
-    def of_copies(self, copies: Mapping[str, str], opened: Iterable[str]) -> Index:
+    def index_artifact(self, copies: Mapping[str, str], opened: Iterable[str]) -> Index:
         """The index of an artifact: see ``Files``."""
         files = replace(self.files, copies=copies, open=tuple(opened))
         return Index(files, chain.from_iterable(self.by_file.values()), self._unread.values())
@@ -203,7 +203,7 @@ class Index:
 
     def text(self, reach: Reach) -> str | None:
         """Return the combined text of a render's input files, or None if any is unreadable."""
-        texts = [self.files.glance(name) if name in self.files else None for name in reach.files]
+        texts = [self.files.read_lossy(name) if name in self.files else None for name in reach.files]
         return None if None in texts else "\n".join(filter(None, texts))
 
     def _parse_kustomization(self, folder: str, document: Document) -> Own:
@@ -265,7 +265,7 @@ class Index:
                     return unread
         return None
 
-    def harmless(self, folder: str) -> dict[str, Any] | None:
+    def sanitize_kustomization(self, folder: str) -> dict[str, Any] | None:
         """Return the kustomization without its unsafe entries, or None if it needs no change."""
         if folder not in self.documents:
             return None

@@ -122,7 +122,7 @@ class Renderer:
         """Return the inputs needed to render a folder."""
         return self.known.reach(folder, self._components(folder, spec), ignored)
 
-    def ask(
+    def start_render(
         self, folder: str, spec: Mapping[str, Any] | None = None, ignored: Ignored | None = None
     ) -> Future[Rendered]:
         """Render a folder, with the changes of a Flux Kustomization with this ``spec``."""
@@ -153,7 +153,9 @@ class Renderer:
         if f"{folder}/" not in self._staged:
             self._staged.add(f"{folder}/")
             place.parent.mkdir(parents=True, exist_ok=True)
-        sanitized = self.known.harmless(folder) if self.known.names.get(folder) == name else None
+        sanitized = (
+            self.known.sanitize_kustomization(folder) if self.known.names.get(folder) == name else None
+        )
         if sanitized is None:
             place.symlink_to(self._files.root.absolute() / self._files.copies.get(name, name))
         else:
@@ -196,7 +198,7 @@ class Renderer:
         components = [f"{up or f'../{COPY}/'}{entry}" for entry in self._components(folder, spec)]
         if folder not in self.known.documents or not _apply_overrides({}, spec, components):
             return staged
-        original = self.known.harmless(folder) or plain(self.known.documents[folder].body)
+        original = self.known.sanitize_kustomization(folder) or plain(self.known.documents[folder].body)
         changed = _apply_overrides(original, spec, components)
         name = f"{staged}.flux-{hashlib.sha256(json.dumps(changed).encode()).hexdigest()[:12]}"
         twin = self.scratch / name

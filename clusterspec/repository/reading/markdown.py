@@ -42,7 +42,7 @@ def opened(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
     """Return the parsed Markdown files and the unreadable ones."""
     documents: list[Text] = []
     unread: list[Unread] = []
-    for name in files.ending(".md", ".markdown"):
+    for name in files.with_suffixes(".md", ".markdown"):
         if HIDDEN.search(name):
             continue
         try:

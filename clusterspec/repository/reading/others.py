@@ -72,7 +72,7 @@ class Others:
                     folder in self._known.reach(top).folders for top in self._taken if chart_releases
                 )
                 (self.releases if applied else self.unused_releases).extend(
-                    self._helm.rendered(chart_releases)
+                    self._helm.render_releases(chart_releases)
                 )
         for folder, chart in sorted(self._helm.own.items()):
             is_library = get(chart.document.body, "type") == "library"
@@ -81,7 +81,7 @@ class Others:
                 standalone = charts.asked(
                     chart_object, folder, chart.version, chart.document.at(), (), local=chart
                 )
-                (release,) = self._helm.rendered([standalone])
+                (release,) = self._helm.render_releases([standalone])
                 self.unused_releases.append(release)
                 self._follow_applications(release.rendered or ())
 
@@ -108,7 +108,9 @@ class Others:
                 ) not in self._seen:
                     self._seen.add(key)
                     synced.append(self._collect_output(source))
-            releases = list(self._helm.rendered([output.release for output in synced if output.release]))
+            releases = list(
+                self._helm.render_releases([output.release for output in synced if output.release])
+            )
             rendered = iter(releases)
             self.synced += (
                 replace(output, release=next(rendered)) if output.release else output for output in synced
@@ -161,7 +163,7 @@ class Others:
                 else self._read_directory(source, path)
             )
             placed = (replace(obj, namespace=obj.namespace or source.namespace) for obj in objects)
-            self.applied += map(self._rendering.scopes.without_wrong, placed)
+            self.applied += map(self._rendering.scopes.normalize_namespace, placed)
         return []
 
     def _read_chart_source(self, source: Source, path: str | None) -> list[HelmRelease]:
@@ -174,7 +176,7 @@ class Others:
         for name, place in argo.value_files(source):
             if name not in self._known.files and not lenient:
                 reason = f"its values {name} are not in the repository"
-                self._rendering.lacks(Unread(place, "rendered", reason, name, elsewhere=True))
+                self._rendering.record_unread(Unread(place, "rendered", reason, name, elsewhere=True))
         return [argo.release(source, None if path is None else self._helm.own[path], self._known.by_file)]
 
     def _render_kustomization(self, source: Source, path: str) -> tuple[Object, ...]:
@@ -182,8 +184,8 @@ class Others:
         spec, renderer = argo.changes(source), self._rendering.renderer
         if not spec and path in self._tops:
             return self._tops[path]
-        rendered = renderer.ask(path, spec).result()
-        if not self._rendering.account(path, renderer.reach(path, spec), rendered):
+        rendered = renderer.start_render(path, spec).result()
+        if not self._rendering.record_render(path, renderer.reach(path, spec), rendered):
             return ()
         objects = self._rendering.objects(rendered.text, path or ".", source.at("path"))
         self._rendering.renders.append(Render(path, objects))
@@ -192,7 +194,7 @@ class Others:
     def _read_directory(self, source: Source, path: str) -> list[Object]:
         real = replace(source, body={**source.body, "path": path})
         objects = [obj for obj in self._written if argo.takes(real, obj.file)]
-        if any(folder_of(name) == path for name in self._known.files.ending(".jsonnet")):
+        if any(folder_of(name) == path for name in self._known.files.with_suffixes(".jsonnet")):
             self._record_unread(source, "path", f"the path {path or '.'} has Jsonnet, which is not run", None)
         elif not objects:
             self._record_unread(
@@ -205,4 +207,4 @@ class Others:
         self, source: Source, key: str, reason: str, text: str | None, *, elsewhere: bool = False
     ) -> None:
         cause = "source" if key == "repoURL" else ""
-        self._rendering.lacks(Unread(source.at(key), "rendered", reason, text, elsewhere, cause))
+        self._rendering.record_unread(Unread(source.at(key), "rendered", reason, text, elsewhere, cause))

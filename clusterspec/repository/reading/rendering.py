@@ -32,11 +32,11 @@ class Rendering:
             if obj.source is not None:
                 self._sources.setdefault(obj.source.file, []).append(obj.source)
 
-    def lacks(self, unread: Unread) -> None:
+    def record_unread(self, unread: Unread) -> None:
         """Record an unreadable input."""
         self.unread.append(unread)
 
-    def account(
+    def record_render(
         self, folder: str, reach: Reach, rendered: Rendered, renderer: str = "", fallback: Place | None = None
     ) -> bool:
         """Record the used and the missing inputs of a render, and return whether it succeeded.
@@ -52,7 +52,7 @@ class Rendering:
             place = rendered.place or kustomize.place_of_error(folder, rendered.error, self.known)
             place = fallback if fallback is not None and place.file not in self.files else place
             text = self.known.text(reach)
-            self.lacks(
+            self.record_unread(
                 Unread(place, "rendered", rendered.error, text, cause=rendered.error, renderer=renderer)
             )
         return not rendered.error
@@ -60,9 +60,11 @@ class Rendering:
     def standalone(self, folders: Iterable[str], *, tell: bool) -> dict[str, tuple[Object, ...]]:
         """Render folders that Flux does not apply. With ``tell``, a failed render is reported as unread."""
         objects: dict[str, tuple[Object, ...]] = {}
-        for folder, future in {path: self.renderer.ask(path) for path in folders}.items():
+        for folder, future in {path: self.renderer.start_render(path) for path in folders}.items():
             rendered = future.result()
-            if (tell or not rendered.error) and self.account(folder, self.known.reach(folder), rendered):
+            if (tell or not rendered.error) and self.record_render(
+                folder, self.known.reach(folder), rendered
+            ):
                 objects[folder] = self.objects(rendered.text, folder or ".", Place(self.known.names[folder]))
                 self.renders.append(Render(folder, objects[folder]))
         return objects
@@ -75,7 +77,7 @@ class Rendering:
             parsed = [body for _, body in yamls.parse(text)]
         except yaml.YAMLError as error:
             reason = f"what was rendered for {renderer} is not read: {yamls.why('', error)}"
-            self.lacks(Unread(place, "rendered", reason, text, renderer=renderer))
+            self.record_unread(Unread(place, "rendered", reason, text, renderer=renderer))
             return ()
         objects = kustomize.objects(parsed, self._sources, renderer, files or self.files)
-        return tuple(map(self.scopes.without_wrong, objects))
+        return tuple(map(self.scopes.normalize_namespace, objects))

@@ -25,7 +25,7 @@ def ignored(files: Files, of_source: str = "") -> Ignored:
     ignore_files = sorted(
         (name for name in files.names if base_of(name) == NAME), key=lambda name: name.count("/")
     )
-    texts = [*((folder_of(name), files.glance(name) or "") for name in ignore_files), ("", of_source)]
+    texts = [*((folder_of(name), files.read_lossy(name) or "") for name in ignore_files), ("", of_source)]
     lines = [
         (folder, line.rstrip())
         for folder, text in texts

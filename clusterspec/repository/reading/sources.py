@@ -53,11 +53,11 @@ class Sources:
             local_kustomizations = (
                 obj for obj in objects if flux.is_kustomization(obj) and path_of(obj) in folders - {""}
             )
-            sources = (self.named(obj.get("spec", "sourceRef"), obj) for obj in local_kustomizations)
+            sources = (self.find_source(obj.get("spec", "sourceRef"), obj) for obj in local_kustomizations)
             urls = [source.get("spec", "url") for source in sources if source is not None]
         self.own = {address(url) for url in urls if isinstance(url, str)}
 
-    def named(self, reference: Any, by: Object) -> Object | None:
+    def find_source(self, reference: Any, by: Object) -> Object | None:
         """Return the source that best matches a ``sourceRef``."""
         wanted = get(reference, "kind"), get(reference, "name")
         candidates = [obj for obj in self._written if (obj.kind, obj.name) == wanted]
@@ -65,12 +65,12 @@ class Sources:
 
     def adopt(self, reference: Any, by: Object) -> None:
         """Record that a root Kustomization's source is this repository."""
-        if (source := self.named(reference, by)) is not None:
+        if (source := self.find_source(reference, by)) is not None:
             self.own.add(address(str(source.get("spec", "url"))))
 
     def is_foreign(self, reference: Any, by: Object) -> bool:
         """Whether a source is known to be another repository."""
-        source = self.named(reference, by)
+        source = self.find_source(reference, by)
         return source is not None and address(str(source.get("spec", "url"))) not in self.own
 
     def of_artifact(self, name: str, path: str) -> str | None:

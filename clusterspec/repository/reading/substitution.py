@@ -39,7 +39,7 @@ class Variables:
     hidden: frozenset[str] = frozenset()
     unset: set[str] = field(default_factory=set[str], compare=False)
 
-    def put_into(self, text: str, *, strict: bool = False) -> str:
+    def substitute(self, text: str, *, strict: bool = False) -> str:
         """Substitute the known variables, and leave the others as written.
 
         Invalid syntax is also left as written, or raises ``BadSubstitution`` with ``strict``.

@@ -47,7 +47,7 @@ def _check_consumer(
     reference: Any = obj.get(*field_path)
     if get(reference, "kind") not in (ARTIFACT, "GitRepository"):
         return
-    delivery = supply.deliveries.of(reference, obj)
+    delivery = supply.deliveries.resolve_source(reference, obj)
     if delivery is None:
         yield from _check_missing_generator(repo, supply, obj, field_path)
     elif delivery.defects:

@@ -161,15 +161,15 @@ class Rendered:
         """Whether there is such an object."""
         return target in self.snapshot.objects
 
-    def namesakes(self, target: Ref) -> list[Ref]:
+    def find_same_name(self, target: Ref) -> list[Ref]:
         """The objects of this kind and name in any namespace."""
         return [ref for ref in self.snapshot.of(target.kind) if ref.name == target.name]
 
-    def alike(self, target: Ref) -> list[Ref]:
+    def find_similar(self, target: Ref) -> list[Ref]:
         """The objects that may have been meant: with a similar name, or in another namespace."""
         names = [ref.name for ref in self.snapshot.of(target.kind, target.namespace)]
         similar = difflib.get_close_matches(target.name, names, n=2, cutoff=_SIMILARITY)
-        return [*(Ref(target.kind, target.namespace, name) for name in similar), *self.namesakes(target)]
+        return [*(Ref(target.kind, target.namespace, name) for name in similar), *self.find_same_name(target)]
 
 
 def _is_required(user: Object | HelmRelease, reference: Reference) -> bool:

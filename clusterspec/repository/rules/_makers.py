@@ -63,7 +63,7 @@ class Makers:
         self._repo, self._applied, self._rendered = repo, applied, rendered
         self._foreign = [release for release in applied.releases if release.rendered is None]
 
-    def of(self, target: Ref) -> Iterator[Maker]:
+    def find_creators(self, target: Ref) -> Iterator[Maker]:
         """Yield the possible creators of an object lazily, because the later lookups are expensive."""
         users = {
             id(self._rendered.users.get(ref))

@@ -105,11 +105,11 @@ def _list_excluded_folders(repo: Repository) -> Iterator[str]:
 
 def _list_commented_paths(repo: Repository) -> Iterator[str]:
     for file in (file for file in repo.files.names if base_of(file) in NAMES):
-        for entry in _COMMENTED_ENTRY.findall(repo.files.glance(file) or ""):
+        for entry in _COMMENTED_ENTRY.findall(repo.files.read_lossy(file) or ""):
             if (path := join(folder_of(file), entry)) not in (folder_of(file), ""):
                 yield path
     # An Application or a Kustomization that is commented out as a whole.
-    for file in repo.files.ending(".yaml", ".yml"):
+    for file in repo.files.with_suffixes(".yaml", ".yml"):
         text = repo.files.begin(file, limits.LARGEST_SOURCE)
         if "argoproj.io/" in text or flux.GROUP in text:
             yield from filter(None, (join("", path) for path in _COMMENTED_PATH.findall(text)))

@@ -40,7 +40,7 @@ def is_named_as_sample(file: str) -> bool:
 
 def is_allowed(repo: Repository, place: Place) -> bool:
     """Whether a line has a secret scanner's allowlist comment."""
-    lines = repo.once(f"lines of {place.file}", lambda: (repo.files.glance(place.file) or "").split("\n"))
+    lines = repo.once(f"lines of {place.file}", lambda: (repo.files.read_lossy(place.file) or "").split("\n"))
     return any(map(_ALLOWED.search, lines[place.line - 1 : place.line]))
 
 

@@ -70,7 +70,11 @@ class Unresolved:
     def _detect_typo(self, gap: Gap) -> Violation | None:
         """Return a violation if the name is a typo of a name that is defined, or is or was referenced."""
         target = gap.target
-        if not self._is_in_scope(gap) or PLACEHOLDER.search(str(target)) or self._rendered.namesakes(target):
+        if (
+            not self._is_in_scope(gap)
+            or PLACEHOLDER.search(str(target))
+            or self._rendered.find_same_name(target)
+        ):
             return None
         names = self._names.get((target.kind, target.namespace), ())
         name = _spelling.meant(self._repo, target.name, names, gap.place.file)
@@ -81,7 +85,7 @@ class Unresolved:
             return None
         if target.kind == "Namespace" and target.name in self._created_namespaces:
             return None
-        if any(maker.certain for maker in self._makers.of(target)):
+        if any(maker.certain for maker in self._makers.find_creators(target)):
             return None
         return _report_missing_object(gap, str(intended) if is_defined else f"a reference to {intended}")
 
@@ -108,7 +112,7 @@ class Unresolved:
         target, snapshot = gap.target, self._rendered.snapshot
         if not self._is_in_scope(gap) or self._is_created_by_bootstrap(gap):
             return False
-        if namesakes := self._rendered.namesakes(target):
+        if namesakes := self._rendered.find_same_name(target):
             is_strict = isinstance(gap.user, HelmRelease) or _STRICT_GROUPS.fullmatch(gap.user.group)
             # A manifest without a namespace gets one when it is applied.
             has_namespaces = target.namespace and all(ref.namespace for ref in namesakes)
@@ -205,19 +209,23 @@ class Unresolved:
             reason = f"whether {maker.sort} makes the {target}: not rendered here: {maker.said}"
             return None if maker.certain else Unsure(gap.place, user, reason, "maker")
         return _report_missing_object(
-            gap, listed(similar) if (similar := list(map(str, self._rendered.alike(target)))) else ""
+            gap, listed(similar) if (similar := list(map(str, self._rendered.find_similar(target)))) else ""
         )
 
     def _find_creator(self, gap: Gap) -> Maker | None:
         target = gap.target
         was_defined = self._was_defined(target)
-        maker = next((maker for maker in self._makers.of(target) if maker.named or not was_defined), None)
+        maker = next(
+            (maker for maker in self._makers.find_creators(target) if maker.named or not was_defined), None
+        )
         if not was_defined and self._is_redirected(gap):
-            return next((maker for maker in self._makers.of(target) if maker.named), None)
+            return next((maker for maker in self._makers.find_creators(target) if maker.named), None)
         if maker or was_defined or not self._may_be_created_manually(gap):
             return maker
         # An unreferenced object with a similar name is probably the intended target.
-        unused = (ref for ref in self._rendered.alike(target) if ref not in self._rendered.references.to)
+        unused = (
+            ref for ref in self._rendered.find_similar(target) if ref not in self._rendered.references.to
+        )
         is_misspelt = any(unused) and (target.kind != "Secret" or not self._is_in_values(target))
         return None if is_misspelt else Maker(BY_HAND, "nothing in the repository")
 
@@ -245,12 +253,12 @@ class Unresolved:
             gaps = (gap for gap in self._gaps if gap.target.kind == kind and gap.lacks == _gaps.OBJECT)
             needed = {gap.target for gap in gaps if self._should_be_defined(gap)}
             self._missing_counts[kind] = sum(
-                all(maker.sort == BY_HAND for maker in self._makers.of(ref)) for ref in needed
+                all(maker.sort == BY_HAND for maker in self._makers.find_creators(ref)) for ref in needed
             )
         return self._missing_counts[kind] <= 1
 
     def _is_in_values(self, target: Ref) -> bool:
-        similar = self._rendered.alike(target)
+        similar = self._rendered.find_similar(target)
         return all(
             any(ref.name in str(release.values) for release in self._applied.releases) for ref in similar
         )

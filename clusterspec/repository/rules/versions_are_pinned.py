@@ -211,7 +211,9 @@ def _check_remote_bases(repo: Repository) -> Iterator[Violation]:
 
 def _check_providers(repo: Repository) -> Iterator[Violation]:
     """Report providers in a Terraform root module that have neither a version nor a lock file."""
-    locked = {str(PurePosixPath(lock_file).parent) for lock_file in repo.files.ending(".terraform.lock.hcl")}
+    locked = {
+        str(PurePosixPath(lock_file).parent) for lock_file in repo.files.with_suffixes(".terraform.lock.hcl")
+    }
     # A child module inherits the provider versions of its caller.
     locked |= {
         join(folder_of(block.file), source) or "."

@@ -120,7 +120,7 @@ def begun(
     """
     place = Place(root or cache.default_root())
     pins = pinned.load(variants=variants)
-    installed, images = pins.installed(kubernetes), definitions.load(variants=variants)
+    installed, images = pins.conda_pins(kubernetes), definitions.load(variants=variants)
     go = toolchain.find_if_needed(pins)
     system = systems.folder_of(pins, place)
     folders = trees.of(pins, go, _pinned_debian_versions(pins), system)
@@ -137,7 +137,7 @@ def begun(
         versions.update({pin.name: pin.version for pin in pinned_here})
 
     def build_images() -> None:
-        supply.wait([*compiled, *fetched, *prebuilt], supply.lanes.go_on)
+        supply.wait([*compiled, *fetched, *prebuilt], supply.lanes.raise_if_cancelled)
         if compiled:
             gobuild.discard(place.build_cache)  # the images need the disk space
         supply.job(IMAGES, partial(_obtain_image_seed, images, image_sources, versions, place))()
@@ -155,7 +155,7 @@ def begun(
     }
     supply = Supply([*compiled, *fetched, *prebuilt, IMAGES], progress)
     downloads = _source_download_jobs(pins, go, place, supply.lanes)
-    with supply.running(
+    with supply.run_in_background(
         [*jobs(compiled), build_images], jobs(fetched), jobs(prebuilt), downloads, niceness=niceness
     ):
         supply.wait([systems.NAME])
@@ -174,7 +174,7 @@ def programs(kubernetes: str | None = None, variants: Sequence[str] = ()) -> Pat
     """Return `Artifacts.bin` without building anything: its links lead to programs that may not exist yet."""
     pins = pinned.load(variants=variants)
     go = toolchain.find_if_needed(pins)
-    return _link_programs(pins, pins.installed(kubernetes), go, Place(cache.default_root()))
+    return _link_programs(pins, pins.conda_pins(kubernetes), go, Place(cache.default_root()))
 
 
 def debian_system(progress: Progress = silent, root: Path | None = None) -> Path:
@@ -203,7 +203,7 @@ def _source_download_jobs(
     for module in pins.modules:
         if not place.store.holds(module.name, gobuild.key(module, go)):
             missing.setdefault(module.folder, []).append(module)
-    download = partial(gobuild.download, go=go, build_cache=place.build_cache, tick=lanes.go_on)
+    download = partial(gobuild.download, go=go, build_cache=place.build_cache, tick=lanes.raise_if_cancelled)
     return [
         partial(download, first, more=more, log=place.log(f"{folder.name}-sources"))
         for folder, (first, *more) in list(missing.items())[1:]
@@ -254,7 +254,7 @@ def status(root: Path | None = None, variants: Sequence[str] = ()) -> tuple[Stat
     store, system = place.store, systems.folder_of(pins, place)
     go = toolchain.find_if_needed(pins)
     keys = [(module.name, module.version, gobuild.key(module, go)) for module in pins.modules]
-    keys += [(pin.name, pin.version, conda.key(pin)) for pin in pins.installed()]
+    keys += [(pin.name, pin.version, conda.key(pin)) for pin in pins.conda_pins()]
     keys += [(wheel.name, wheel.version, wheels.key(wheel)) for wheel in pins.wheels]
     keys += [
         (tree.name, tree.version, tree.key)

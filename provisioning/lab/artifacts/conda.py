@@ -70,7 +70,7 @@ def _download_programs(pin: CondaPrograms, into: Path, log: Path, task: Task) ->
     processes.run(
         [sys.executable, "-P", str(_DOWNLOAD), str(unpacked), *packages],
         log=log,
-        tick=lambda: task.says(State.BUILDING, "downloading"),
+        tick=lambda: task.report_state(State.BUILDING, "downloading"),
     )
     for program in pin.programs:
         program_path = next(unpacked.glob(f"*/bin/{program}"), None)

@@ -23,7 +23,7 @@ _VERSION_SUFFIX = re.compile(r"/v\d+$")
 def key(module: GoModule, go: Go) -> str:
     """The cache key: the pin, every file of the go.mod folder, the toolchain and the settings."""
     inputs: dict[str, bytes] = {
-        "pin": module.pinned(),
+        "pin": module.serialize_pin(),
         "toolchain": f"{go.version} {go.architecture}".encode(),
     }
     return cache.key(inputs | {f"source/{path}": content for path, content in module.source().items()})
@@ -50,7 +50,7 @@ def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path,
             log=log,
             cwd=folder,
             environment=toolchain.environment(settings, build_cache),
-            tick=lambda: task.says(State.BUILDING, _describe_progress(log)),
+            tick=lambda: task.report_state(State.BUILDING, _describe_progress(log)),
         )
     _rename(module.binaries, into)
     if module.check:

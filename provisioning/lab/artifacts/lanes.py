@@ -22,14 +22,14 @@ class Lanes:
 
     def progress(self, tick: Tick) -> None:
         """Forward a progress update, or raise if the builds were cancelled."""
-        self.go_on()
+        self.raise_if_cancelled()
         self._progress(tick)
 
     def end(self) -> None:
         """Cancel every build at its next progress update."""
         self._cancelled.set()
 
-    def go_on(self) -> None:
+    def raise_if_cancelled(self) -> None:
         """Raise if the builds were cancelled."""
         if self._cancelled.is_set():
             raise _Cancelled
@@ -39,7 +39,7 @@ class Lanes:
 
         def run_lane(lane: Sequence[Callable[[], object]]) -> None:
             for job in lane:
-                self.go_on()
+                self.raise_if_cancelled()
                 job()
 
         with ThreadPoolExecutor(len(lanes)) as pool:

@@ -45,7 +45,7 @@ def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = sys
                 log=log,
                 cwd=folder,
                 environment=java.environment(),
-                tick=lambda: task.says(State.BUILDING, "preparing"),
+                tick=lambda: task.report_state(State.BUILDING, "preparing"),
             )
         shutil.copytree(folder, into, dirs_exist_ok=True, ignore=_make_ignore_filter(tree, folder))
 
@@ -63,7 +63,7 @@ def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Pat
         log=log,
         cwd=scratch,
         environment=java.environment() | {"MAVEN_OPTS": java.trusting(scratch)},
-        tick=lambda: task.says(State.BUILDING, "downloading"),
+        tick=lambda: task.report_state(State.BUILDING, "downloading"),
     )
     archive = local.joinpath(*group.split("."), name, tree.version, f"{name}-{tree.version}.{tree.type}")
     with archive.open("rb") as file:

@@ -156,7 +156,7 @@ class GoModule:
         files = sorted(path for path in self.folder.rglob("*") if path.is_file())
         return {path.relative_to(self.folder).as_posix(): path.read_bytes() for path in files}
 
-    def pinned(self) -> bytes:
+    def serialize_pin(self) -> bytes:
         """The pin as canonical JSON, an input of the cache key."""
         entry = {
             "name": self.name,
@@ -289,7 +289,7 @@ class Pins:
         versions = ", ".join(pin.version for pin in matching_pins)
         raise Problem(f"the lab has no {name} {version}", f"use one of: {versions}")
 
-    def installed(self, kubernetes: str | None = None) -> tuple[CondaPrograms, ...]:
+    def conda_pins(self, kubernetes: str | None = None) -> tuple[CondaPrograms, ...]:
         """Return the conda-forge programs that a lab with this Kubernetes version installs."""
         names = dict.fromkeys(pin.name for pin in self.condas)
         return tuple(self.conda(name, kubernetes if name == "kubernetes" else None) for name in names)
@@ -299,7 +299,7 @@ class Pins:
         for module in self.modules:
             if module.name == name:
                 return module
-        names = ", ".join(pin.name for pin in (*self.installed(), *self.modules))
+        names = ", ".join(pin.name for pin in (*self.conda_pins(), *self.modules))
         raise Problem(f"no artifact is called {name!r}", f"use one of: {names}")
 
 
@@ -506,7 +506,7 @@ def _unknown_keys(data: Mapping[str, Any]) -> list[str]:
 
 def _inconsistencies(pins: Pins) -> list[str]:
     mistakes: list[str] = []
-    prebuilt = (*pins.installed(), *pins.wheels)
+    prebuilt = (*pins.conda_pins(), *pins.wheels)
     names = [pin.name for pin in (*prebuilt, *pins.tools, *pins.modules, *pins.pythons, *pins.mavens)]
     binaries = [binary for module in pins.modules for binary in module.binaries]
     binaries += [program for pin in prebuilt for program in pin.programs]

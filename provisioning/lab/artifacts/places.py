@@ -39,15 +39,17 @@ def obtain(name: str, key: str, make: cache.Make, place: Place, task: Task) -> P
         nonlocal was_built
         was_built = True
         damage = place.store.damage(name, key)
-        task.says(State.BUILDING, "" if damage == "missing" else f"the cache entry is damaged: {damage}")
+        task.report_state(
+            State.BUILDING, "" if damage == "missing" else f"the cache entry is damaged: {damage}"
+        )
         make(folder)
 
     try:
-        entry = place.store.obtain(name, key, build, task.waiting)
+        entry = place.store.obtain(name, key, build, task.report_waiting)
     except BaseException as error:
-        task.says(State.FAILED, _summarize_error(error))
+        task.report_state(State.FAILED, _summarize_error(error))
         raise
-    task.says(State.BUILT if was_built else State.CACHED, str(entry))
+    task.report_state(State.BUILT if was_built else State.CACHED, str(entry))
     return entry
 
 

@@ -56,14 +56,14 @@ class Task:
     total: int
     started: float = field(default_factory=time.monotonic)
 
-    def says(self, state: State, detail: str = "") -> None:
+    def report_state(self, state: State, detail: str = "") -> None:
         """Report one tick."""
         elapsed = time.monotonic() - self.started
         self.progress(Tick(self.name, self.number, self.total, state, elapsed, detail))
 
-    def waiting(self) -> None:
+    def report_waiting(self) -> None:
         """Report that another process is building this artifact."""
-        self.says(State.WAITING)
+        self.report_state(State.WAITING)
 
 
 _redirections: list[Progress] = []

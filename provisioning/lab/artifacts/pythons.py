@@ -68,7 +68,7 @@ def install(tree: PythonTree, into: Path, log: Path, task: Task) -> Path:
     pip = (sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-compile")
     strict = ("--no-deps", "--only-binary=:all:", "--require-hashes")
     argv = (*pip, *strict, *_TARGET, "--target", str(packages), "-r", str(tree.lock))
-    processes.run(argv, log=log, tick=lambda: task.says(State.BUILDING, "installing"))
+    processes.run(argv, log=log, tick=lambda: task.report_state(State.BUILDING, "installing"))
     for pattern in tree.without:
         for path in sorted(packages.glob(pattern)):
             shutil.rmtree(path) if path.is_dir() else path.unlink()
@@ -84,5 +84,5 @@ def compile_all(root: Path, log: Path, task: Task, system: Path = systems.HOST) 
     processes.run(
         systems.command(system, (str(_PROGRAM), *compiler, str(root))),
         log=log,
-        tick=lambda: task.says(State.BUILDING, "compiling"),
+        tick=lambda: task.report_state(State.BUILDING, "compiling"),
     )

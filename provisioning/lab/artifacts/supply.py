@@ -42,7 +42,7 @@ class Supply:
         return run
 
     @contextlib.contextmanager
-    def running(self, *lanes: Sequence[Callable[[], object]], niceness: int = 0) -> Generator[None]:
+    def run_in_background(self, *lanes: Sequence[Callable[[], object]], niceness: int = 0) -> Generator[None]:
         """Run the build sequences during this block. On exit, wait for them, or cancel them after an error."""
 
         def run() -> None:
@@ -66,7 +66,7 @@ class Supply:
         finally:
             thread.join()
 
-    def lacking(self, names: Iterable[str]) -> tuple[str, ...]:
+    def poll_pending(self, names: Iterable[str]) -> tuple[str, ...]:
         """Wait up to a second and return the artifacts that are still not ready. Raises the error of a failed build."""
         wanted = set(names)
         if unknown := wanted.difference(self.names):
@@ -79,5 +79,5 @@ class Supply:
 
     def wait(self, names: Sequence[str], tick: Callable[[], None] = lambda: None) -> None:
         """Wait until these artifacts are ready, calling ``tick`` about every second. Raises a failed build's error."""
-        while self.lacking(names):
+        while self.poll_pending(names):
             tick()

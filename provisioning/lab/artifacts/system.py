@@ -100,7 +100,7 @@ def _install(names: Iterable[str], folder: Path, log: Path, task: Task, options:
 
     def tick() -> None:
         steps = [line for line in log.read_text(errors="replace").splitlines() if line.startswith("I: ")]
-        task.says(State.BUILDING, steps[-1][3:].rstrip(".")[:60] if steps else "querying apt")
+        task.report_state(State.BUILDING, steps[-1][3:].rstrip(".")[:60] if steps else "querying apt")
 
     scratch = folder / "scratch"
     scratch.mkdir()

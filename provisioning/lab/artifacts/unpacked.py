@@ -33,7 +33,7 @@ def build(tree: DebianTree, into: Path, log: Path, task: Task, system: Path = sy
     log.write_text("")
     with tempfile.TemporaryDirectory(dir=into) as downloads:
         files = mirrors.download(
-            tree.packages, Path(downloads), log, lambda: task.says(State.BUILDING, "downloading")
+            tree.packages, Path(downloads), log, lambda: task.report_state(State.BUILDING, "downloading")
         )
         unpack(tree, files, into, log)
     pythons.compile_all(into, log, task, system)

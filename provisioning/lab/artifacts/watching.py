@@ -89,7 +89,7 @@ class Artifacts:
             if name not in self._ended
         )
 
-    def hear(self, tick: Tick) -> Artifact | None:
+    def record_tick(self, tick: Tick) -> Artifact | None:
         """Record a progress update. If it completes a build, return that build's measured timing."""
         self._advance()
         self._total = tick.total
@@ -132,7 +132,7 @@ class Watch:
             if self.stage is None and tick.state is State.CACHED:
                 self._cached.append(tick)
                 return
-            built = (self.stage or self._start_stage(tick)).hear(tick)
+            built = (self.stage or self._start_stage(tick)).record_tick(tick)
             if tick.state.final:
                 display.ends(tick.name)
                 self._report_finished(tick)
@@ -154,7 +154,7 @@ class Watch:
     def _start_stage(self, first: Tick) -> Artifacts:
         self.stage = self._make()
         for tick in (*self._cached, first):
-            self.stage.hear(tick)
+            self.stage.record_tick(tick)
         outlook = self._display.outlook
         if outlook.stage is not None:
             # Suspend the lab build stage. Its first units keep running, but most need the last artifact.

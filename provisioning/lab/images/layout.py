@@ -86,7 +86,7 @@ def build(
     manifests: list[_Descriptor] = []
     with log.open("w") as sizes, tarfile.TarFile(tar(folder), "w", copybufsize=_BUFFER) as archive:
         for image in images:
-            task.says(State.BUILDING, image.name)
+            task.report_state(State.BUILDING, image.name)
             top_layer = _add_layer(archive, image, planned[image.name], folder)
             sizes.write(f"{image.name}: {top_layer['size']} bytes\n")
             layers[image.name] = [*(layers[image.base] if image.base else ()), top_layer]

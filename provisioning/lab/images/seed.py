@@ -41,5 +41,5 @@ def prepare(tar: Path, folder: Path, log: Path, task: Task, system: Path = syste
             [*unshare_command, "sh", "-c", SCRIPT.read_text(), SCRIPT.name, str(root(folder)), str(tar)],
         ),
         log=log,
-        tick=lambda: task.says(State.BUILDING, "importing"),
+        tick=lambda: task.report_state(State.BUILDING, "importing"),
     )

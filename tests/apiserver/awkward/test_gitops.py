@@ -115,7 +115,7 @@ def test_only_an_upgrade_without_a_reason_is_restless(api, server, space, histor
         change = {"spec": {"postRenderers": [{"kustomize": {}}]}}
         server.request("PATCH", path, change, content_type="application/merge-patch+json")
     (release,) = called(flux.helm_releases(api), space.name, "app")
-    assert release.restless(NOW - timedelta(hours=3), NOW - timedelta(days=2)) is restless
+    assert release.has_upgrade_loop(NOW - timedelta(hours=3), NOW - timedelta(days=2)) is restless
 
 
 def test_a_new_cluster_has_not_settled_while_anything_of_flux_is_pending(api, space):

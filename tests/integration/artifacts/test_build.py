@@ -24,7 +24,9 @@ def test_a_failure_ends_the_other_lanes_and_is_the_only_one_told(place):
 
     def endless(_):
         begun.set()
-        processes.run(["sleep", "600"], log=place.root / "log", tick=lambda: slow.says(State.BUILDING))
+        processes.run(
+            ["sleep", "600"], log=place.root / "log", tick=lambda: slow.report_state(State.BUILDING)
+        )
 
     def broken(_):
         begun.wait(60)

@@ -30,9 +30,9 @@ def test_a_failed_build_is_the_only_error_and_ends_the_others(tmp_path):
     units = [unit("store", artifacts=("etcd",)), unit("zone", start=lambda _: str(waiting.wait()))]
     with (
         pytest.raises(Problem, match=r"^gitea cannot be downloaded") as raised,
-        made.running([made.job("etcd", endless)], [made.job("gitea", broken)]),
+        made.run_in_background([made.job("etcd", endless)], [made.job("gitea", broken)]),
     ):
-        converge(units, World(), listener=heard, lacking=made.lacking)
+        converge(units, World(), listener=heard, lacking=made.poll_pending)
     assert raised.value is made.failure
     assert heard.outcomes() == {"store": Outcome.ABANDONED, "zone": Outcome.READY}
 
@@ -50,7 +50,7 @@ def test_an_interrupt_ends_the_builds(tmp_path):
         processes.run(argv, log=tmp_path / "log", tick=lambda: tick(task))
 
     def interrupted():
-        with made.running([made.job("etcd", endless)]):
+        with made.run_in_background([made.job("etcd", endless)]):
             begun.wait(60)
             raise KeyboardInterrupt
 
@@ -62,6 +62,8 @@ def test_an_interrupt_ends_the_builds(tmp_path):
 
 def test_only_the_builders_yield_the_processor():
     made, before, said = Supply(["etcd"], silent), os.nice(0), []
-    with made.running([made.job("etcd", lambda _: said.append(processes.output(["nice"])))], niceness=5):
+    with made.run_in_background(
+        [made.job("etcd", lambda _: said.append(processes.output(["nice"])))], niceness=5
+    ):
         pass
     assert (said, os.nice(0)) == ([str(min(before + 5, 19))], before)

@@ -77,8 +77,8 @@ def test_unsupported_scenarios_are_those_of_a_run(cluster: tuple[Path, paper.Obj
         "seen-from-outside": "the inventory has no [vantages.internet]",
         "vps-answers": "the inventory has no [vantages.vps]",
     }
-    assert specification.lost(replace(inventory, credentials={})) == {"vault-has-peers"}
-    assert specification.using({"api"}) == {"nodes-ready"}
+    assert specification.find_newly_unsupported(replace(inventory, credentials={})) == {"vault-has-peers"}
+    assert specification.find_users({"api"}) == {"nodes-ready"}
     assert (
         specification.chapters(["seen-from-outside", "nodes-ready", "node-off"])
         == "dns (1 of 2), nodes (all 2)"
@@ -194,5 +194,5 @@ def test_a_scenario_that_judges_only_what_it_may_list_does_not_need_every_kind(t
     needed = {"objects-ready": (EVERY_KIND, "get nodes"), "no-object-holds-secret": (EVERY_KIND,)}
     (tmp_path / rights.RECORDED).write_text(rights.shown({"conformance": needed}))
     specification = Collecting(load(LAB), LAB, *(f"--scenario={name}" for name in needed)).result()
-    assert specification.needing({EVERY_KIND}) == {"no-object-holds-secret"}
-    assert specification.needing({"get nodes"}) == {"objects-ready"}
+    assert specification.find_by_permissions({EVERY_KIND}) == {"no-object-holds-secret"}
+    assert specification.find_by_permissions({"get nodes"}) == {"objects-ready"}

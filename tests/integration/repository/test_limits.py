@@ -173,5 +173,5 @@ def test_yaml_is_read_as_it_was_written(value):
 @settings(SEEDED, max_examples=200)
 @given(st.lists(st.sampled_from([*"${}:=-#%/^,\\*[a1", "${a"]), max_size=12).map("".join))
 def test_any_text_can_be_substituted(text):
-    assert isinstance(Variables({"a": "one"}).put_into(text), str)
-    assert Variables({"a": "one"}).put_into(text.replace("$", "$$"), strict=True) == text
+    assert isinstance(Variables({"a": "one"}).substitute(text), str)
+    assert Variables({"a": "one"}).substitute(text.replace("$", "$$"), strict=True) == text

@@ -39,18 +39,18 @@ KNOWN = {"a": "one.two.three", "empty": "", "b": "B", "path": "x/y/z"}
     ],
 )
 def test_the_forms_of_substitution(text, value):
-    assert Variables(KNOWN).put_into(text, strict=True) == value
+    assert Variables(KNOWN).substitute(text, strict=True) == value
 
 
 def test_a_variable_that_only_the_cluster_knows_stays():
-    assert Variables(KNOWN, complete=False).put_into("${b:=${x}} ${x:=${b}}") == "B ${x:=${b}}"
-    assert Variables(KNOWN, hidden=frozenset("x")).put_into("${x:=1} ${y:=2}") == "${x:=1} 2"
+    assert Variables(KNOWN, complete=False).substitute("${b:=${x}} ${x:=${b}}") == "B ${x:=${b}}"
+    assert Variables(KNOWN, hidden=frozenset("x")).substitute("${x:=1} ${y:=2}") == "${x:=1} 2"
 
 
 @pytest.mark.parametrize("text", ["${a.b}", "${}", "${a", "${a-b}", "${a/b}", "${a:=" * 200 + "}" * 200])
 def test_what_flux_refuses_is_not_substituted(text):
     with pytest.raises(BadSubstitution):
-        Variables(KNOWN).put_into(text, strict=True)
+        Variables(KNOWN).substitute(text, strict=True)
 
 
 def values(read):

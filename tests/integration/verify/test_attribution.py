@@ -56,7 +56,7 @@ def pushed(edits, folder):
 def test_a_label_on_the_path_is_blamed_only_if_nothing_else_has_changed(edits, blamed, tmp_path):
     comparison, snapshot = pushed(edits, tmp_path)
     entry = Entry(CRASH, tuple(scenario.id for scenario in recorded(snapshot).scenarios))
-    found = Attribution(comparison, History(tmp_path), (), lambda _: ()).of(entry)
+    found = Attribution(comparison, History(tmp_path), (), lambda _: ()).attribute(entry)
     assert f"“{blamed}”" in found.cause.change
     assert found.cause.commit
 

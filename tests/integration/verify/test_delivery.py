@@ -15,16 +15,16 @@ def test_a_later_commit_has_the_wanted_one_only_if_a_checkout_shows_it(tmp_path)
     (tmp_path / "checkout").mkdir()
     repository = Repository(tmp_path / "checkout")
     first, second, third = (repository.commit({"file": str(number)}) for number in range(3))
-    target = Target.named("HEAD~", History(repository.folder))
+    target = Target.from_revision("HEAD~", History(repository.folder))
     assert [target.is_in(commit) for commit in (first, second, third, "")] == [False, True, True, False]
-    elsewhere = Target.named(second[:7].upper(), History(tmp_path))
+    elsewhere = Target.from_revision(second[:7].upper(), History(tmp_path))
     assert [elsewhere.is_in(commit) for commit in (first, second, third)] == [False, True, False]
 
 
 @pytest.mark.parametrize("name", ["", "abc", "HEAD", "--all", "main; true"])
 def test_a_name_that_nothing_resolves_is_refused(name, tmp_path):
     with pytest.raises(Problem, match="is neither a commit SHA nor a Git ref"):
-        Target.named(name, History(tmp_path))
+        Target.from_revision(name, History(tmp_path))
 
 
 def test_what_was_pushed_and_not_fetched_yet_is_waited_for(tmp_path):
@@ -34,7 +34,7 @@ def test_what_was_pushed_and_not_fetched_yet_is_waited_for(tmp_path):
     repository.commit({"file": "not pushed"})
 
     def awaited(commit):
-        return Target.pushed([delivery.Source("git", "main", (commit,))], History(tmp_path))
+        return Target.find_unfetched([delivery.Source("git", "main", (commit,))], History(tmp_path))
 
     assert awaited(fetched).commit == pushed
     assert awaited(pushed) is None

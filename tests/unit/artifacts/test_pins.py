@@ -55,7 +55,7 @@ def test_client_go_is_compiled_once_and_no_client_of_a_cloud():
 def test_the_inventory_chooses_among_the_versions_of_kubernetes():
     loaded = pins.load()
     assert loaded.conda("kubernetes").version == load_inventory(LAB_INVENTORY).cluster.kubernetes_version
-    versions = {one.name: one.version for one in loaded.installed("v1.30.3")}
+    versions = {one.name: one.version for one in loaded.conda_pins("v1.30.3")}
     assert (versions["kubernetes"], versions["gitea"]) == ("v1.30.3", loaded.conda("gitea").version)
     assert loaded.conda("kubectl").files.items() <= loaded.conda("kubernetes").files.items()
 
@@ -77,7 +77,7 @@ def test_the_common_flags_reach_the_packages_that_are_not_inlined() -> None:
 
 def test_everything_that_the_lab_starts_is_pinned() -> None:
     binaries = {binary for module in pins.load().modules for binary in module.binaries}
-    binaries |= {program for one in pins.load().installed() for program in one.programs}
+    binaries |= {program for one in pins.load().conda_pins() for program in one.programs}
     control_plane = {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}
     node = {"kubelet", "kube-proxy", "flanneld", "coredns"}
     tools = {"kubeadm", "kubectl", "etcdctl"}

@@ -43,5 +43,5 @@ def test_a_terminal_gets_one_line_that_is_rewritten() -> None:
 def test_a_task_counts_from_its_own_start() -> None:
     ticks: list[Tick] = []
     task = Task(ticks.append, "etcd", 2, 8)
-    task.waiting()
+    task.report_waiting()
     assert (ticks[0].name, ticks[0].state, ticks[0].elapsed < 1) == ("etcd", State.WAITING, True)

@@ -30,8 +30,8 @@ def test_a_unit_waits_only_for_its_own_artifacts():
         unit("git", artifacts=("gitea",)),
         unit("mirror", "git", start=lambda _: sooner.set()),
     ]
-    with made.running(lane):
-        converge(units, world, lacking=made.lacking)
+    with made.run_in_background(lane):
+        converge(units, world, lacking=made.poll_pending)
     assert world.happened == ["git", "store"]
 
 

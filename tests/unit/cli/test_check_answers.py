@@ -276,7 +276,7 @@ def test_a_terminal_gets_colour_and_lines_that_fit(check, monkeypatch, no_color,
     ],
 )
 def test_a_next_step_ends_in_its_command(remediation, step):
-    assert Step.of(remediation) == step
+    assert Step.from_remediation(remediation) == step
 
 
 def test_since_has_the_date_only_after_a_day():

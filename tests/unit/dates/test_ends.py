@@ -34,7 +34,10 @@ def token(ends):
 def reasons(site, now, **expectations):
     complete = {item["kind"]: "*" for item in site.items}
     snapshot = health.of_objects(site.items, taken=at(now), complete=complete)
-    return {finding.reason for finding in health.findings(snapshot.expecting(Expectations(**expectations)))}
+    return {
+        finding.reason
+        for finding in health.findings(snapshot.with_expectations(Expectations(**expectations)))
+    }
 
 
 def test_a_served_certificate_expires_by_the_time_of_the_snapshot():

@@ -169,7 +169,7 @@ def _by_flux(lab: PaperLab) -> None:
     known = variables(lab)
     for found in kustomization.written():
         values = ChainMap(*(known[one["name"]] for one in found["spec"]["postBuild"]["substituteFrom"]))
-        lab.apply(Variables(values, complete=False).put_into(_rendered(REPOSITORY / found["spec"]["path"])))
+        lab.apply(Variables(values, complete=False).substitute(_rendered(REPOSITORY / found["spec"]["path"])))
     for item in [*lab.objects.values()]:
         if item["kind"] == "HelmRelease":
             _install(lab, item)

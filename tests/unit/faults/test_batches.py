@@ -13,13 +13,15 @@ OBSERVERS = observers([*FAULTS.values()], CONFORMANCE)
 
 
 def test_every_scenario_that_a_fault_turns_red_runs_with_one() -> None:
-    turned = {name for name in CONFORMANCE if any(fault.turns(name) for fault in FAULTS.values())}
+    turned = {
+        name for name in CONFORMANCE if any(fault.is_expected_to_fail(name) for fault in FAULTS.values())
+    }
     assert {name for names in OBSERVERS.values() for name in names} == turned
 
 
 def test_a_fault_runs_with_all_of_its_few_scenarios_or_with_every_feature() -> None:
     for slug, chosen in OBSERVERS.items():
-        turned = set(filter(FAULTS[slug].turns, CONFORMANCE))
+        turned = set(filter(FAULTS[slug].is_expected_to_fail, CONFORMANCE))
         assert set(chosen) == turned if len(turned) <= FEW else set(chosen) <= turned, slug
         if slug not in {"api_vip_unheld", "quorum_lost"}:
             assert {name.feature for name in chosen} == {name.feature for name in turned}, slug

@@ -161,7 +161,7 @@ def test_a_constant_is_called_as_its_fault() -> None:
 
 def test_every_scenario_is_turned_red_by_some_fault() -> None:
     promised = {name for name, scenario in SCENARIOS.items() if not {"decision", "planned"} & scenario.tags}
-    proven = {name for name in promised if any(fault.turns(name) for fault in FAULTS.values())}
+    proven = {name for name in promised if any(fault.is_expected_to_fail(name) for fault in FAULTS.values())}
     # An application without a fault of its own has the same scenarios as the others.
     patterns = {pattern for fault in FAULTS.values() for pattern in fault.must_fail}
     broken = {party for pattern in patterns for party in PARTIES.findall(pattern)}
@@ -190,7 +190,11 @@ def test_every_alerting_rule_of_the_lab_is_the_symptom_of_a_fault() -> None:
 def test_every_refusal_is_missed_by_some_fault_that_lets_somebody_in() -> None:
     chapters = ("identity/refusals", "identity/forgeries", "identity/codes")
     refusals = [name for name in SCENARIOS if name.feature in chapters]
-    missed = {_of_any_party(name) for name in SCENARIOS if any(FAULTS[slug].turns(name) for slug in LETS_IN)}
+    missed = {
+        _of_any_party(name)
+        for name in SCENARIOS
+        if any(FAULTS[slug].is_expected_to_fail(name) for slug in LETS_IN)
+    }
     never = [name for name in refusals if _of_any_party(name) not in missed]
     assert [str(name) for name in never if not any(map(name.matches, NEVER_LET_IN))] == []
     assert [pattern for pattern in NEVER_LET_IN if not any(name.matches(pattern) for name in never)] == []

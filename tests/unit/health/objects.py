@@ -40,7 +40,9 @@ def asks(memory):
 
 
 def expecting(site, **expectations):
-    return health.of_objects(site.items, taken=datetime.now(UTC)).expecting(Expectations(**expectations))
+    return health.of_objects(site.items, taken=datetime.now(UTC)).with_expectations(
+        Expectations(**expectations)
+    )
 
 
 def deleted(seconds, *finalizers):

@@ -53,5 +53,5 @@ def with_answers(site, api):
     source = ApiLogs(api, objects)
     logs, unread = excerpts.gather(objects, source)
     snapshot = health.of_objects(site.items, logs, objects.taken)
-    snapshot.unread_logs = tuple(source.settled(unread))
+    snapshot.unread_logs = tuple(source.reclassify_failures(unread))
     return snapshot

@@ -140,8 +140,8 @@ def test_concurrency_falls_with_the_load_and_recovers(host: BusyHost) -> None:
     adaptive, fixed = Places(6, 2, is_adaptive=True), Places(6, 2)
     for slowdown, limit in ((1, 6), (2, 3), (30, 2), (1, 6)):
         host.set_slowdown(slowdown, 10)
-        assert sum(map(adaptive.admits, range(6))) == limit
-        assert fixed.admits(5)
+        assert sum(map(adaptive.can_start, range(6))) == limit
+        assert fixed.can_start(5)
 
 
 def test_other_clusters_keep_wall_clock_timeouts(host: BusyHost) -> None:

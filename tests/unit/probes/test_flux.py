@@ -83,8 +83,8 @@ def test_two_upgrades_after_one_commit_are_restless(api: Api, web: WebServer) ->
     (loki,) = flux.helm_releases(api)
     assert loki.ready
     assert [one.number for one in loki.upgrades] == [625, 624]
-    assert loki.restless(datetime(2026, 12, 22, 15, 50, tzinfo=UTC))
-    assert not loki.restless(datetime(2026, 12, 22, 15, 55, tzinfo=UTC))
+    assert loki.has_upgrade_loop(datetime(2026, 12, 22, 15, 50, tzinfo=UTC))
+    assert not loki.has_upgrade_loop(datetime(2026, 12, 22, 15, 55, tzinfo=UTC))
 
 
 def test_without_helm_controller_nothing_is_said_about_releases(api: Api, web: WebServer) -> None:

@@ -129,7 +129,7 @@ def test_numbered_lines(listening, api, numbers, node, refused, found):
     store = logs.store("loki", listening(loki(printed("a", node, numbered(*numbers)), metrics=metrics)))
     pods = Printed("own", {"worker0": "a"}, NOW, {"rate_limited": 4})
     pipeline = Pipeline(api, store, Labels("namespace", "pod", "node_name"))
-    assert [one.reason for one in pipeline.numbered(pods, 3, NOW + 60)] == found
+    assert [one.reason for one in pipeline.check_numbered_lines(pods, 3, NOW + 60)] == found
 
 
 @pytest.mark.parametrize(
@@ -146,7 +146,9 @@ def test_numbered_lines(listening, api, numbers, node, refused, found):
 def test_long_lines(listening, api, texts, found):
     store = logs.store("loki", listening(loki(printed("a", "worker0", texts))))
     pipeline = Pipeline(api, store, Labels("namespace", "pod", "node_name"))
-    assert [one.reason for one in pipeline.long(Printed("own", {"worker0": "a"}, NOW, {}), NOW)] == found
+    assert [
+        one.reason for one in pipeline.check_long_lines(Printed("own", {"worker0": "a"}, NOW, {}), NOW)
+    ] == found
 
 
 @pytest.mark.parametrize(

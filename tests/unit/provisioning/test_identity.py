@@ -188,7 +188,7 @@ def test_a_client_gets_codes_only_and_at_one_place_only(name: str) -> None:
 def configured(party: str, key: str) -> str:
     """A file in a ConfigMap of an application, with the outputs of its client."""
     values = Variables(relying_parties.values(cast("Lab", SimpleNamespace(inventory=LAB))))
-    objects = yaml.safe_load_all(values.put_into((REPOSITORY / f"k8s/{party}/{party}.yaml").read_text()))
+    objects = yaml.safe_load_all(values.substitute((REPOSITORY / f"k8s/{party}/{party}.yaml").read_text()))
     return next(one["data"][key] for one in objects if key in one.get("data", ()))
 
 

@@ -18,7 +18,9 @@ def test_each_built_scenario_exists_and_has_a_fault():
     for word in load(composition.inventory(["backlog"])).cluster.built:
         named = [name for name in SCENARIOS if selects(word, name)]
         assert named, word
-        assert [str(name) for name in named if not any(fault.turns(name) for fault in faults)] == []
+        assert [
+            str(name) for name in named if not any(fault.is_expected_to_fail(name) for fault in faults)
+        ] == []
 
 
 def test_it_can_be_combined():

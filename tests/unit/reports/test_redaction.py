@@ -157,8 +157,8 @@ def test_only_the_secrets_since_are_looked_for() -> None:
     since = redactor.generation
     redactor.know("t", "battery-staple")
     assert redactor.leaks(b"correct-horse YmF0dGVyeS1zdGFwbGU=", since) == ("t",)
-    assert not redactor.affected(b"correct-horse", since)
-    assert redactor.affected(b"battery-staple", since)
+    assert not redactor.needs_rescan(b"correct-horse", since)
+    assert redactor.needs_rescan(b"battery-staple", since)
 
 
 def test_a_short_secret_is_taken_out_as_a_word_and_named_as_weak() -> None:

@@ -82,7 +82,7 @@ def with_flux(files, spec=""):
 def checked(root, files):
     """The audit of a repository by its own settings."""
     terms = checking.terms(write(root, files), root / waivers.NAME, root / baseline.NAME)
-    return terms.judge(terms.read())
+    return terms.run_audit(terms.read())
 
 
 def listed(audit):

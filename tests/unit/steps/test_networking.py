@@ -45,14 +45,14 @@ def published(*without: str, tls: bool = True) -> tuple[Ingress, ...]:
 
 def test_a_website_without_its_ingress_or_tls_is_missed() -> None:
     git = "git.test-cluster.agentydragon.com"
-    assert Websites.of(published(), LAB).unpublished() == {}
+    assert Websites.of(published(), LAB).find_unpublished() == {}
     lost = Websites.of(published(git), LAB)
     assert git in lost.hosts
-    assert lost.unpublished() == {git: "no Ingress"}
+    assert lost.find_unpublished() == {git: "no Ingress"}
     bare = Ingress("gitea", "gitea", (git,))
-    assert Websites.of((*published(git), bare), LAB).unpublished() == {git: f"no TLS in {bare}"}
+    assert Websites.of((*published(git), bare), LAB).find_unpublished() == {git: f"no TLS in {bare}"}
     wildcard = Ingress("gitea", "gitea", (git,), tls={f"*.{LAB.cluster.domain}": "s"})
-    assert Websites.of((*published(git), wildcard), LAB).unpublished() == {}
+    assert Websites.of((*published(git), wildcard), LAB).find_unpublished() == {}
 
 
 @pytest.mark.parametrize(
@@ -69,22 +69,24 @@ def test_a_website_without_its_ingress_or_tls_is_missed() -> None:
     ids=str,
 )
 def test_an_error_page_is_no_website(answer: Response | NetworkFailure, own: bool) -> None:  # noqa: FBT001
-    assert OwnAnswers({}, DEFAULT).own("shop.example", answer) is own
+    assert OwnAnswers({}, DEFAULT).is_own_response("shop.example", answer) is own
 
 
 def test_a_friendly_default_page_is_no_website() -> None:
     page = Response(200, {}, b"nothing here")
-    assert not OwnAnswers({}, page).own(
+    assert not OwnAnswers({}, page).is_own_response(
         "shop.example", Response(200, {}, b"nothing here", 1.0, "1.2.3.4:443")
     )
 
 
 def test_the_inventory_can_say_what_an_answer_contains() -> None:
     answers = OwnAnswers({"loki.example": "loki"}, DEFAULT)
-    assert answers.own("loki.example", Response(404, {}, b"loki: not found"))
-    assert answers.own("loki.example", Response(302, {"location": "https://sso.example/?to=loki"}))
-    assert not answers.own("loki.example", Response(200, {}, b"welcome to nginx"))
-    assert not answers.own("loki.example", Response(502, {}, b"loki"))
+    assert answers.is_own_response("loki.example", Response(404, {}, b"loki: not found"))
+    assert answers.is_own_response(
+        "loki.example", Response(302, {"location": "https://sso.example/?to=loki"})
+    )
+    assert not answers.is_own_response("loki.example", Response(200, {}, b"welcome to nginx"))
+    assert not answers.is_own_response("loki.example", Response(502, {}, b"loki"))
 
 
 @pytest.mark.parametrize("failure", [TimedOut(), Refused(), Unreachable("no route")], ids=str)
@@ -269,10 +271,10 @@ def test_a_host_without_root_is_requested_where_it_has_a_path() -> None:
     found = (at(MATRIX, "/_matrix", "/_synapse"), at("api.example", "/v1(/|$)(.*)"), at(GIT, "/api"))
     websites = Websites.of(found, LAB)
     assert [websites.path(host) for host in (MATRIX, "api.example", GIT)] == ["/_matrix", "/v1", "/"]
-    own, unrecognized = OwnAnswers.of(websites, DEFAULT).own, Response(404, {}, b"M_UNRECOGNIZED")
+    own, unrecognized = OwnAnswers.of(websites, DEFAULT).is_own_response, Response(404, {}, b"M_UNRECOGNIZED")
     assert [own(MATRIX, one) for one in (unrecognized, DEFAULT, Response(503))] == [True, False, False]
     assert not own(GIT, unrecognized)
-    assert not OwnAnswers.of(websites, TimedOut()).own(MATRIX, DEFAULT)
+    assert not OwnAnswers.of(websites, TimedOut()).is_own_response(MATRIX, DEFAULT)
     rooted = Ingress("n", "element", (MATRIX,), paths=(f"{MATRIX}/",))
     assert Websites.of((*found, rooted), LAB).path(MATRIX) == "/"
 
@@ -281,4 +283,4 @@ def test_the_inventory_s_path_must_have_a_page() -> None:
     services = {"matrix": Service("matrix", MATRIX, path="/_matrix/client/versions")}
     websites = Websites.of((at(MATRIX, "/_matrix"),), replace(LAB, services=services))
     assert websites.path(MATRIX) == "/_matrix/client/versions"
-    assert not OwnAnswers.of(websites, DEFAULT).own(MATRIX, Response(404, {}, b"M_UNRECOGNIZED"))
+    assert not OwnAnswers.of(websites, DEFAULT).is_own_response(MATRIX, Response(404, {}, b"M_UNRECOGNIZED"))

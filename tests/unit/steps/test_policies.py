@@ -31,6 +31,6 @@ def test_the_server_s_node_is_named(whom, client, stranger, reasons):
 
     server = Pod("server", "own", "b", "Running", ready=True, ip="192.0.2.9")
     guarded = Guarded(server, {"client": place(client), "stranger": place(stranger)})
-    assert [(one.object, one.reason) for one in guarded.unexpected(ANSWERED[whom])] == [
+    assert [(one.object, one.reason) for one in guarded.find_violations(ANSWERED[whom])] == [
         ("Node b", one) for one in reasons
     ]

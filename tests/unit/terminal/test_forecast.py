@@ -74,7 +74,7 @@ def test_the_time_left_while_compiling_includes_the_run(factor):
     outlook = Outlook([run], clock=clock)
 
     def tick(name, state, detail=""):
-        return lambda: stage.hear(Tick(name, 1, 3, state, 0.0, detail))
+        return lambda: stage.record_tick(Tick(name, 1, 3, state, 0.0, detail))
 
     events = [(0, lambda: outlook.begin(stage))]
     for number, name in enumerate("abc"):
@@ -91,11 +91,11 @@ def test_artifacts_side_by_side_share_the_time_and_cached_ones_take_none():
     clock = Clock()
     stage = Artifacts(dict.fromkeys("abc", Artifact(100.0)), clock)
     for name in "ab":
-        stage.hear(Tick(name, 1, 3, State.BUILDING, 0.0))
-    stage.hear(Tick("c", 3, 3, State.CACHED, 0.0))
+        stage.record_tick(Tick(name, 1, 3, State.BUILDING, 0.0))
+    stage.record_tick(Tick("c", 3, 3, State.CACHED, 0.0))
     clock.now = 60.0
     assert (stage.expected, stage.rest(60.0, 1.0), stage.count) == (200.0, 140.0, "1 of 3 ready")
-    assert stage.hear(Tick("a", 1, 3, State.BUILT, 60.0)) == Artifact(30.0)
+    assert stage.record_tick(Tick("a", 1, 3, State.BUILT, 60.0)) == Artifact(30.0)
 
 
 def test_a_unit_that_hangs_makes_the_rest_longer_not_shorter():

@@ -28,7 +28,7 @@ FORGEJO = {
     ],
 )
 def test_the_api_of_a_repository(address, environment, api, link):
-    forge = Forge.of(address, environment)
+    forge = Forge.from_url(address, environment)
     assert (forge.api, forge.repository, forge.link, forge.token.reveal()) == (
         api,
         "ops/cluster",
@@ -50,5 +50,5 @@ def test_the_api_of_a_repository(address, environment, api, link):
 )
 def test_a_bad_address_is_refused_without_being_quoted(address, environment, words):
     with pytest.raises(Problem, match=words) as raised:
-        Forge.of(address, environment)
+        Forge.from_url(address, environment)
     assert "canary" not in str(raised.value)

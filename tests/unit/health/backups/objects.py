@@ -28,7 +28,7 @@ def taken(site, **expectations):
     kinds = {item["kind"] for item in site.items} | {"Pod", "PersistentVolumeClaim", "Backup", "Cluster"}
     kinds |= {"Repository", "ObjectStore", "Snapshot", "PodVolumeBackup", "DataUpload"}
     snapshot = health.of_objects(site.items, taken=datetime.now(UTC), complete=dict.fromkeys(kinds, "*"))
-    return snapshot.expecting(Expectations(**expectations))
+    return snapshot.with_expectations(Expectations(**expectations))
 
 
 def of_tool(site, tool, kind, name, spec, status=None, age=90 * DAY, **metadata):

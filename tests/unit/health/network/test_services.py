@@ -45,7 +45,7 @@ def test_only_the_pools_that_may_serve_it_are_named_as_used_up(asks_for, free, m
 
 def reported(site, **expectations):
     snapshot = health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
-    return health.findings(snapshot.expecting(Expectations(**expectations)))
+    return health.findings(snapshot.with_expectations(Expectations(**expectations)))
 
 
 def verdicts(site, **expectations):

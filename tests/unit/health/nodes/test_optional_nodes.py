@@ -19,7 +19,7 @@ def cluster(selector, ready="Unknown", complete=("Node",)):
         "status": {"conditions": [{"type": "Ready", "status": ready}]},
     }
     snapshot = Snapshot([node], datetime.now(UTC), dict.fromkeys(complete, "*"))
-    return snapshot.expecting(Expectations(optional_nodes=(validate(selector),)))
+    return snapshot.with_expectations(Expectations(optional_nodes=(validate(selector),)))
 
 
 @pytest.mark.parametrize(

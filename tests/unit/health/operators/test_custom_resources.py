@@ -39,7 +39,7 @@ def owned_by(item):
 
 
 def snapshot_of(*items, **expectations):
-    return health.of_objects(items, taken=datetime.now(UTC)).expecting(Expectations(**expectations))
+    return health.of_objects(items, taken=datetime.now(UTC)).with_expectations(Expectations(**expectations))
 
 
 def verdicts(*items, **expectations):

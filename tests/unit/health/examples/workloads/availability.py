@@ -163,7 +163,7 @@ LOST = {**READY, **said("Ready", "False")}
 def with_laptops(site):
     """The snapshot of a cluster whose owner says that the laptops may be away."""
     snapshot = health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
-    return snapshot.expecting(Expectations(optional_nodes=("laptop*",)))
+    return snapshot.with_expectations(Expectations(optional_nodes=("laptop*",)))
 
 
 def agents_and_a_laptop(site, updated, **spec):
